@@ -119,6 +119,7 @@ internal static class ScriptPicture
         if (scenario.Violation?.Property != Property.Linearizability) return [];
 
         var conflictingCalls = history.IsLinearizable(model: null, SearchLimits.ForRuns).Core;
+        var style = new OperationStyle(history);
         List<Mark> marks = [];
         foreach (var call in history.Operations.Where(call => call.Outcome == Outcome.Ok))
         {
@@ -127,19 +128,13 @@ internal static class ScriptPicture
             var cause = Highlight.FindLastRecord(scenario.Run, record => record.Time.Ticks <= call.Returned);
             var time = cause?.Time.SinceStart ?? TimeSpan.Zero;
             var accent = conflictingCalls.Contains(call) ? Accent.Culprit : Accent.Normal;
-            marks.Add(new Mark(call.Client, time, DescribeAnswer(call)) { Accent = accent });
+            var label = style.WriteLabel(call);
+            if (call is { Result: null, Argument: not null }) label += " is done";
+            marks.Add(new Mark(call.Client, time, label) { Accent = accent });
         }
 
         return marks;
     }
-
-    private static string DescribeAnswer(Operation call) => call switch
-    {
-        { Function: "read", Key: not null } => $"{call}: read {call.Result ?? "nothing"}",
-        { Function: "write", Key: not null } => $"{call}: wrote {call.Argument}",
-        { Result: null, Argument: not null } => $"{call} is done",
-        _ => $"{call}",
-    };
 
     /// <summary>The first person is left of the machines, and the others are right.</summary>
     private static IEnumerable<string> OrderLanes(SpaceTimeDiagram diagram)

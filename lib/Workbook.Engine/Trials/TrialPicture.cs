@@ -95,7 +95,8 @@ internal static class TrialPicture
     {
         var calls = verdict.Recording.History.Operations.ToList();
         var violatingCalls = FindViolatingCalls(verdict).ToHashSet();
-        var bars = calls.ConvertAll(call => DrawCall(call, standsOut: violatingCalls.Contains(call)));
+        var style = new OperationStyle(verdict.Recording.History);
+        var bars = calls.ConvertAll(call => DrawCall(call, style, standsOut: violatingCalls.Contains(call)));
 
         var cycle = verdict.Linearizability?.Cycle ?? [];
         var arrows = cycle.Select(step => new TimelineArrow(
@@ -105,14 +106,10 @@ internal static class TrialPicture
         return (bars, arrows);
     }
 
-    private static TimelineBar DrawCall(Operation call, bool standsOut)
+    private static TimelineBar DrawCall(Operation call, OperationStyle style, bool standsOut)
     {
-        var label = Words.Cut(call.ToString(), MaxCallLabelLength);
-        return new(call.Client, call.Invoked, ToBarEnd(call.Returned), label)
-        {
-            StandsOut = standsOut,
-            GaveUp = call.Outcome == Outcome.Unknown,
-        };
+        var bar = style.CreateBar(call, call.Invoked, ToBarEnd(call.Returned));
+        return bar with { Label = Words.Cut(bar.Label, MaxCallLabelLength), StandsOut = standsOut };
     }
 
     private static IEnumerable<Operation> FindViolatingCalls(TrialVerdict verdict)

@@ -44,13 +44,12 @@ public sealed class ClientTimelineTests
     }
 
     [Fact]
-    public void Highlighted_faint_and_unanswered_operations_look_different()
+    public void Highlighted_and_unanswered_operations_look_different()
     {
         var svg = XElement.Parse(Story().ToSvg());
-        Assert.Equal(3, svg.Descendants().Count(part => Class(part) == "wb-tl-wrong"));
-        Assert.Equal(3, svg.Descendants().Count(part => Class(part) == "wb-tl-aside"));
+        Assert.Equal(3, svg.Descendants().Count(part => Class(part) == "wb-tl-ring"));
         Assert.Equal(
-            2, svg.Descendants().Count(part => Class(part) == "wb-tl-tail" && Class(part.Parent!) == "wb-tl-aside"));
+            2, svg.Descendants().Count(part => Class(part) == "wb-tl-tail" && Class(part.Parent!) == "wb-tl-tinted"));
         Assert.Equal(
             ["place in the order", "no reply", "comes before, by time", "comes before, by value"],
             svg.Descendants()

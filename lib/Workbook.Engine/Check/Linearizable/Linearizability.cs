@@ -215,10 +215,12 @@ public sealed record Linearizability : IDisplay
         _ => $"unknown: {Reason}",
     };
 
-    internal static string FormatOrder(IReadOnlyList<Operation> order)
+    /// <param name="order">The operations.</param>
+    /// <param name="nameOf">An operation's text. The default is its short notation.</param>
+    internal static string FormatOrder(IReadOnlyList<Operation> order, Func<Operation, string>? nameOf = null)
     {
         const int maxListed = 40;
-        var texts = order.Take(maxListed).Select(operation => operation.ToString()).ToList();
+        var texts = order.Take(maxListed).Select(nameOf ?? (operation => operation.ToString())).ToList();
 
         // Blanks are enough between Wx1 and Rx1. Calls such as "get(x) = 1" need commas.
         var separator = texts.Exists(text => text.Contains(' ')) ? ", " : " ";

@@ -36,10 +36,14 @@ internal static class LinearizabilityPicture
             arrows.Add(new(from, to, kind));
         }
 
-        var bars = CreateBars(operations, verdict.Order, CoreOf(verdict));
-        if (verdict.Stuck is { } stuck && barOf.TryGetValue(stuck, out var guilty) && bars[guilty].StandsOut)
+        var style = new OperationStyle(verdict.History);
+        var bars = CreateBars(operations, style, verdict.Order, CoreOf(verdict));
+
+        // If arrows lead to the evidence, only the operation that no order explains needs a ring.
+        var guilty = verdict.Stuck is { } stuck ? barOf.GetValueOrDefault(stuck, -1) : -1;
+        if (arrows.Count > 0 && guilty >= 0 && bars[guilty].StandsOut)
             bars = [.. bars.Select((bar, index) => bar with { IsEvidence = bar.StandsOut && index != guilty })];
-        return new(WriteTitle(verdict), bars, arrows) { Note = WriteNote(verdict, bars.Count) };
+        return new(WriteTitle(verdict), bars, arrows) { Note = WriteNote(verdict, style, bars.Count) };
     }
 
     /// <summary>Some operations of a history, row by row, and in each row by time.</summary>
@@ -52,29 +56,28 @@ internal static class LinearizabilityPicture
 
     /// <summary>The bars of some operations, with their places in an order.</summary>
     /// <param name="operations">The operations.</param>
+    /// <param name="style">The words and colors of their history.</param>
     /// <param name="order">The order that was found; empty if there is none.</param>
     /// <param name="core">The operations that stand out.</param>
     public static List<TimelineBar> CreateBars(
-        List<Operation> operations, IReadOnlyList<Operation> order, IReadOnlyList<Operation> core)
+        List<Operation> operations, OperationStyle style, IReadOnlyList<Operation> order, IReadOnlyList<Operation> core)
     {
         var places = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
         foreach (var (place, operation) in order.Index()) places.TryAdd(operation, place + 1);
         var origin = ChooseOrigin(operations);
         var coreSet = core.ToHashSet(ReferenceEqualityComparer.Instance);
-        return operations.ConvertAll(operation => CreateBar(operation, origin, places, coreSet));
-    }
+        return operations.ConvertAll(CreateBar);
 
-    private static TimelineBar CreateBar(
-        Operation operation, Int128 origin, Dictionary<Operation, int> places, HashSet<object?> core)
-    {
-        var from = (double)(operation.Invoked - origin);
-        double? to = operation.Returned == Operation.Never ? null : (double)(operation.Returned - origin);
-        return new(operation.Client, from, to, operation.ToString())
+        TimelineBar CreateBar(Operation operation)
         {
-            Place = places.TryGetValue(operation, out var place) ? place : null,
-            StandsOut = core.Contains(operation),
-            GaveUp = operation.Outcome == Outcome.Unknown,
-        };
+            var from = (double)(operation.Invoked - origin);
+            double? to = operation.Returned == Operation.Never ? null : (double)(operation.Returned - origin);
+            return style.CreateBar(operation, from, to) with
+            {
+                Place = places.TryGetValue(operation, out var place) ? place : null,
+                StandsOut = coreSet.Contains(operation),
+            };
+        }
     }
 
     /// <summary>
@@ -146,10 +149,10 @@ internal static class LinearizabilityPicture
         _ => "The checker could not decide",
     };
 
-    private static string WriteNote(Linearizability verdict, int drawnCount)
+    private static string WriteNote(Linearizability verdict, OperationStyle style, int drawnCount)
     {
         var text = verdict.Verdict == Verdict.Yes
-            ? $"Order: {Linearizability.FormatOrder(verdict.Order)}"
+            ? $"Order: {Linearizability.FormatOrder(verdict.Order, style.WriteLabel)}"
             : verdict.Reason;
         if (text.Length > 0 && text[^1] is not ('.' or ')')) text += ".";
 

@@ -19,12 +19,13 @@ internal static class SequentialPicture
         var candidates = drawsOnlyCore ? verdict.Core : verdict.History.Operations;
         var operations = candidates.OrderBy(operation => operation.Invoked).Take(LinearizabilityPicture.MaxOperations);
         var operationsByRow = LinearizabilityPicture.SortIntoRows(verdict.History, operations);
-        var bars = LinearizabilityPicture.CreateBars(operationsByRow, verdict.Order, verdict.Core);
+        var style = new OperationStyle(verdict.History);
+        var bars = LinearizabilityPicture.CreateBars(operationsByRow, style, verdict.Order, verdict.Core);
+        var order = Linearizability.FormatOrder(verdict.Order, style.WriteLabel);
 
         var (title, note) = verdict.Verdict switch
         {
-            Verdict.Yes =>
-                ("This history is sequentially consistent", $"Order: {Linearizability.FormatOrder(verdict.Order)}."),
+            Verdict.Yes => ("This history is sequentially consistent", $"Order: {order}."),
             Verdict.No => ("This history is not sequentially consistent", verdict.Reason),
             _ => ("The checker could not decide", verdict.Reason),
         };

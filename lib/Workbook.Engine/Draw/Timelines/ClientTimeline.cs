@@ -107,13 +107,17 @@ public sealed record TimelineBar(string Client, double From, double? To, string 
     /// </summary>
     public int? Place { get; init; }
 
-    /// <summary>
-    /// Whether the operation is highlighted. If any is, the others are drawn faint.
-    /// </summary>
+    /// <summary>Whether the operation has a red ring. A narrow picture keeps such bars.</summary>
     public bool StandsOut { get; init; }
 
-    /// <summary>Whether it stands out only as the evidence against another bar.</summary>
+    /// <summary>Whether it is only the evidence against another bar, and so has no ring.</summary>
     internal bool IsEvidence { get; init; }
+
+    /// <summary>Its color in the <see cref="Palette"/>; null for its client's color.</summary>
+    internal int? Hue { get; init; }
+
+    /// <summary>Whether the bar is filled with its strong color, as a write is.</summary>
+    internal bool IsSolid { get; init; }
 
     /// <summary>
     /// Whether no reply came and the client stopped waiting at the end of the bar: it may still

@@ -37,16 +37,20 @@ internal sealed class TimelineLayout
 
     /// <summary>
     /// Fits the width by squeezing time, then by wrapping labels, then by drawing only bars that
-    /// stand out. A long history without such bars has to be scrolled.
+    /// stand out. A long history without such bars scrolls, and a short one is stretched.
     /// </summary>
-    public static TimelineLayout Of(ClientTimeline timeline, double maxWidth) =>
-        Fitting.ChooseLayout(ListCandidates(timeline), layout => layout.Width, maxWidth);
+    public static TimelineLayout Of(ClientTimeline timeline, double maxWidth)
+    {
+        var layout = Fitting.ChooseLayout(ListCandidates(timeline), candidate => candidate.Width, maxWidth);
+        if (layout.Width > 0 && layout.Width < maxWidth) layout.StretchTo(maxWidth);
+        return layout;
+    }
 
     /// <summary>The operations that are drawn.</summary>
     public TimelineWindow Window { get; }
 
     /// <summary>From the left edge of the first bar to the right edge of the last.</summary>
-    public double Width { get; }
+    public double Width { get; private set; }
 
     /// <summary>The left and the right edge of a bar.</summary>
     public (double Left, double Right) this[int bar] => _edgesByBar[bar];
@@ -69,20 +73,25 @@ internal sealed class TimelineLayout
     /// <summary>The width that a bar needs for its label.</summary>
     public double MinWidthOf(TimelineBar bar)
     {
-        const double padding = 16;
+        const double padding = 12;
         var longestLineLength = WrapLabel(bar).Select(line => line.Length).DefaultIfEmpty().Max();
-        var characterWidth = bar.StandsOut ? 8 : Svg.CharacterWidth;
-        return Math.Max(2, longestLineLength) * characterWidth + padding;
+        return Math.Max(2, longestLineLength) * Svg.BoldCharacterWidth + padding;
+    }
+
+    private void StretchTo(double width)
+    {
+        var factor = width / Width;
+        foreach (var (bar, (left, right)) in _edgesByBar.ToList()) _edgesByBar[bar] = (factor * left, factor * right);
+        foreach (var (bar, x) in _pointXByBar.ToList()) _pointXByBar[bar] = factor * x;
+        Width = width;
     }
 
     private static IEnumerable<TimelineLayout> ListCandidates(ClientTimeline timeline)
     {
         var fullWindow = TimelineWindow.Of(timeline);
         TimelineWindow[] windows = [fullWindow, fullWindow.KeepHighlightedBars(timeline)];
-        int[] lineLengths = [36, 20, 12, 8];
-
-        // Arrows need room between the bars.
-        double[] zooms = fullWindow.Arrows.Count > 0 ? [1.8, 1.4, 1, 0.7, 0.4, 0.2, 0] : [1, 0.7, 0.4, 0.2, 0];
+        int[] lineLengths = [36, 20, 12, 8, 5];
+        double[] zooms = [1.8, 1.4, 1, 0.7, 0.4, 0.2, 0];
         return from window in windows
                from lineLength in lineLengths
                from zoom in zooms

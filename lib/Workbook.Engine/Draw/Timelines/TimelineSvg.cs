@@ -37,17 +37,20 @@ internal sealed partial class TimelineSvg
         _layout = TimelineLayout.Of(timeline, maxWidth - _barsLeft - Margin);
         _window = _layout.Window;
         _rowCount = AssignRows();
-        _width = Fitting.ChooseWidth(_barsLeft + _layout.Width + Margin, timeline.Title, maxWidth);
+        _width = Math.Max(maxWidth, Math.Round(_barsLeft + _layout.Width + Margin));
 
         var lineCounts = _window.Bars.Select(bar => _layout.WrapLabel(timeline.Bars[bar]).Count);
         var maxLineCount = Math.Max(1, lineCounts.DefaultIfEmpty().Max());
         BarHeight = 11 + LineHeight * maxLineCount;
-        _rowHeight = BarHeight + ChooseRowGap();
+
+        // An order and a cycle get the same room, so both verdicts have the same size.
+        var rowGap = HasArrows || BarsWithPoints.Any() || HasRings ? 44 : 14;
+        _rowHeight = BarHeight + rowGap;
     }
 
     private double BarHeight { get; }
 
-    private bool HasHighlightedBars => _window.Bars.Any(bar => _timeline.Bars[bar].StandsOut);
+    private bool HasRings => _window.Bars.Any(bar => _timeline.Bars[bar].StandsOut);
 
     private bool HasArrows => _window.Arrows.Count > 0;
 
@@ -63,19 +66,13 @@ internal sealed partial class TimelineSvg
         }
 
         List<object?> parts = [header, DrawRows(), DrawOrderChain(), DrawBars(), DrawPoints(), DrawArrows()];
-        var y = _top + _rowCount * _rowHeight + (HasArrows ? 14 : 0);
+        var y = _top + _rowCount * _rowHeight + 8;
         parts.Add(DrawLegend(ref y));
 
         var hash = FigureHtml.Hash(TimelineAlt.ListOperations(_timeline, _window));
         var id = $"tl-{hash}-{_width:0}";
         var alt = TimelineAlt.Of(_timeline, _window);
         return Svg.Drawing("wb-tl", id, "client-timeline.css", (_width, y + 10), _timeline.Title, alt, parts);
-    }
-
-    private double ChooseRowGap()
-    {
-        if (HasArrows) return 52;
-        return BarsWithPoints.Any() ? 28 : 14;
     }
 
     private double TopOf(int bar) => CenterYOf(bar) - BarHeight / 2;
@@ -214,30 +211,24 @@ internal sealed partial class TimelineSvg
     private XElement DrawBar(int bar)
     {
         var operation = _timeline.Bars[bar];
-        var hue = Cast.ShirtHueOf(SymbolOf(operation.Client));
-        var group = Svg.Group(CssClassOf(operation), Svg.Hue(hue), Svg.Title(TimelineAlt.Of(operation)));
+        var hasRing = operation is { StandsOut: true, IsEvidence: false };
+        var cssClass = operation.IsSolid ? "wb-tl-solid" : "wb-tl-tinted";
+        var group = Svg.Group(
+            hasRing ? $"{cssClass} wb-tl-ringed" : cssClass,
+            Svg.Hue(operation.Hue ?? Cast.ShirtHueOf(SymbolOf(operation.Client))),
+            Svg.Title(TimelineAlt.Of(operation)));
+
+        var (left, right) = EdgesOf(bar);
+        if (hasRing) group.Add(Svg.Rect("wb-tl-ring", left - 4, TopOf(bar) - 4, right - left + 8, BarHeight + 8));
         if (operation.IsOpen) group.Add(DrawOpenOutline(bar));
-        else group.Add(DrawClosedOutline(bar));
+        else group.Add(Svg.Rect("wb-tl-bar", left, TopOf(bar), right - left, BarHeight));
 
         var lines = _layout.WrapLabel(operation);
+        var centerX = operation.IsOpen ? left + _layout.MinWidthOf(operation) / 2 : (left + right) / 2;
         var firstBaseline = CenterYOf(bar) + 4 - (lines.Count - 1) * LineHeight / 2;
         foreach (var (index, line) in lines.Index())
-            group.Add(Svg.Text("wb-tl-label", EdgesOf(bar).Left + 8, firstBaseline + index * LineHeight, line));
+            group.Add(Svg.Text("wb-tl-label", centerX, firstBaseline + index * LineHeight, line, "middle"));
         return group;
-    }
-
-    private string CssClassOf(TimelineBar bar)
-    {
-        if (bar.StandsOut) return bar.IsEvidence ? "wb-tl-usual" : "wb-tl-wrong";
-        return HasHighlightedBars ? "wb-tl-aside" : "wb-tl-usual";
-    }
-
-    private XElement DrawClosedOutline(int bar)
-    {
-        var (left, right) = EdgesOf(bar);
-        var rect = Svg.Rect("wb-tl-bar", left, TopOf(bar), right - left, BarHeight);
-        rect.Add(new XAttribute("rx", "7"));
-        return rect;
     }
 
     /// <summary>A box around the label that is open to the right, followed by a tail.</summary>
@@ -266,7 +257,7 @@ internal sealed partial class TimelineSvg
         return Svg.Group(
             "wb-tl-at",
             Svg.Title(TimelineAlt.Of(operation)),
-            Svg.Line("wb-tl-tick", x, BadgeYOf(bar), x, TopOf(bar) + 6),
+            Svg.Line("wb-tl-tick", x, BadgeYOf(bar), x, TopOf(bar) + 4),
             Svg.Line("wb-tl-tick", x, BottomOf(bar) - 3, x, BottomOf(bar) + 4),
             DrawBadge(x, BadgeYOf(bar), operation.Place!.Value));
     }
@@ -311,7 +302,7 @@ internal sealed partial class TimelineSvg
     {
         if (BarsWithPoints.Any()) yield return (DrawBadge(12, -4, number: 1), "place in the order");
         if (_window.Bars.Any(bar => _timeline.Bars[bar].IsOpen))
-            yield return (Svg.Group("wb-tl-usual", Svg.Path("wb-tl-tail", $"M0 -10L24 -10M0 2L24 2")), "no reply");
+            yield return (Svg.Path("wb-tl-tail", $"M0 -10L24 -10M0 2L24 2"), "no reply");
 
         foreach (var kind in _window.Arrows.Select(arrow => arrow.Kind).Distinct().Order())
         {

@@ -179,7 +179,8 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
     {
         await using var open = await site.OpenExampleAsync("examples.html", 1366, 650);
 
-        await Expect(open.Page.Locator("#cell-history-plot .wb-tl-wrong:visible .wb-tl-label")).ToHaveTextAsync("Rx1");
+        var ringedLabels = open.Page.Locator("#cell-history-plot .wb-tl-ringed:visible .wb-tl-label");
+        await Expect(ringedLabels).ToHaveTextAsync("read 1");
     }
 
     private static string ReadCode(params string[] ids) => string.Join(

@@ -46,10 +46,10 @@ public sealed class LectureHistoryTests
     {
         var verdict = History.Parse(LectureDrawings.History1).IsLinearizable();
         Assert.Matches(
-            """(?s)^<div class="wb-scroll".*<svg class="wb-tl".*>This history is linearizable</text>.*<p class="wb-note".*>Order: Wx1 Rx1 Wx2 Rx2\.</p>""",
+            """(?s)^<div class="wb-scroll".*<svg class="wb-tl".*>This history is linearizable</text>.*<p class="wb-note".*>Order: write 1, read 1, write 2, read 2\.</p>""",
             verdict.ToDisplayString("text/html"));
         Assert.StartsWith(
-            "This history is linearizable.\nOrder: Wx1 Rx1 Wx2 Rx2.",
+            "This history is linearizable.\nOrder: write 1, read 1, write 2, read 2.",
             verdict.ToDisplayString("text/plain"));
     }
 }

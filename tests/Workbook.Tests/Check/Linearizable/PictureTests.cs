@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Tests.Check.Formats;
@@ -8,11 +9,43 @@ public sealed class PictureTests
 {
     [Fact]
     public void A_yes_numbers_the_operations_by_their_order() => Assert.Equal(
-        ["Wx1 1", "Wx2 3", "Rx2 4", "Rx1 2"],
+        ["write 1: 1", "write 2: 3", "read 2: 4", "read 1: 2"],
         History.Parse(LectureDrawings.History1)
             .IsLinearizable()
             .Drawing().Bars
-            .Select(bar => $"{bar.Label} {bar.Place}"));
+            .Select(bar => $"{bar.Label}: {bar.Place}"));
+
+    [Theory]
+    [InlineData("|-Wx1-| |-Rxnil-| |-Wx2?-| |-Rx?-|", "write 1, read nothing, write 2, read")]
+    [InlineData("|-Wx1-| |-Wy2-| |-Rx1-|", "write x=1, write y=2, read x=1")]
+    [InlineData("|-Wx1-| |-Cx1>2-| |-Cx1>3=false-|", "write 1, cas 1 → 2, cas 1 → 3 (failed)")]
+    [InlineData("|-enqueue(q, a)-| |-dequeue(p) = nil-|", "enqueue q: a, dequeue p: nothing")]
+    public void A_bar_says_its_operation_in_words_and_its_key_only_if_there_are_several(string text, string labels) =>
+        Assert.Equal(labels, string.Join(", ", DrawBars(text).Select(bar => bar.Label)));
+
+    [Fact]
+    public void A_bar_has_the_color_of_its_value_and_is_solid_if_it_writes()
+    {
+        var bars = DrawBars("a: |-Rxnil-| |-Wx=old-| |-Wx2-| |-Wx1-|\nb:             |-Rx=old-| |-Rx2-| |-Rx1-|");
+
+        Assert.Equal(
+            ["gray", "purple", "orange", "blue", "purple", "orange", "blue"],
+            bars.Select(bar => Palette.Name(bar.Hue!.Value)));
+        Assert.Equal([false, true, true, true, false, false, false], bars.Select(bar => bar.IsSolid));
+    }
+
+    [Fact]
+    public void A_history_keeps_its_size_when_its_verdict_flips()
+    {
+        const string text = "a: |-Wx1-| |-------Wx2-------|\nb:          |-Rx2-|\nc:                   |-Rx2-|";
+        string[] twins = [text, text[..^3] + "1-|"];
+
+        var verdicts = twins.Select(twin => History.Parse(twin).IsLinearizable()).ToList();
+
+        Assert.Equal([Verdict.Yes, Verdict.No], verdicts.Select(verdict => verdict.Verdict));
+        var drawings = verdicts.Select(verdict => XElement.Parse(verdict.Drawing().ToSvg()));
+        Assert.Single(drawings.DistinctBy(svg => svg.Attribute("viewBox")!.Value));
+    }
 
     [Fact]
     public void What_got_no_reply_is_open_and_has_a_place_when_its_effect_was_seen()
@@ -54,7 +87,7 @@ public sealed class PictureTests
 
         Assert.Equal(Verdict.No, verdict.Verdict);
         Assert.All(picture.Bars, bar => Assert.Contains("k1", bar.Label));
-        Assert.Contains(picture.Bars, bar => bar is { Label: "get(k1) = 7", StandsOut: true });
+        Assert.Contains(picture.Bars, bar => bar is { Label: "get k1=7", StandsOut: true });
         Assert.InRange(picture.Bars.Count, 1, ClientTimeline.DefaultShown);
         Assert.EndsWith($"Drawn: {picture.Bars.Count} of 4,000 operations, all on key k1.", picture.Note);
     }
@@ -101,4 +134,7 @@ public sealed class PictureTests
             "unknown: line 2: A queue has no function write",
             History.Parse("\n|-Wx1-|").IsLinearizable(Model.Queue).ToString());
     }
+
+    private static IReadOnlyList<TimelineBar> DrawBars(string text) =>
+        History.Parse(text).IsLinearizable().Drawing().Bars;
 }
