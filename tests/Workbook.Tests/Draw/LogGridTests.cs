@@ -44,6 +44,28 @@ public sealed class LogGridTests
     }
 
     [Fact]
+    public void An_entry_has_its_command_above_its_term()
+    {
+        var svg = XElement.Parse(new LogGrid("t", LogRow.Of("s1", "3:x=1")).ToSvg());
+
+        var command = Assert.Single(Texts(svg, "wb-lg-command"));
+        var term = Assert.Single(Texts(svg, "wb-lg-term"));
+        Assert.Equal(("x=1", "term 3"), (command.Value, term.Value));
+        Assert.True((double)command.Attribute("y")! < (double)term.Attribute("y")!);
+    }
+
+    [Theory]
+    [InlineData(0, "not known to be committed")]
+    [InlineData(1, "committed", "not known to be committed")]
+    [InlineData(2, "committed")]
+    public void The_legend_explains_only_entries_that_are_drawn(long committed, params string[] legend)
+    {
+        var grid = new LogGrid("t", LogRow.Of("s1", "1 1") with { Committed = committed });
+
+        Assert.Equal(legend, Texts(XElement.Parse(grid.ToSvg()), "wb-lg-label").Select(text => text.Value));
+    }
+
+    [Fact]
     public void A_snapshot_is_hatched_from_the_first_index_on()
     {
         var grid = new LogGrid(

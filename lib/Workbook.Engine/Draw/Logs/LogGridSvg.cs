@@ -20,7 +20,7 @@ internal sealed class LogGridSvg
     private readonly double _cellWidth;
     private readonly double _width;
     private readonly int _indexesPerBlock;
-    private readonly bool _hasCommittedEntries;
+    private readonly bool _hasLabels;
     private readonly List<object?> _parts = [];
 
     /// <summary>The log indexes of the block that is being drawn.</summary>
@@ -33,12 +33,12 @@ internal sealed class LogGridSvg
     {
         _grid = grid;
         _cellsLeft = 42 + grid.Rows.Max(row => row.Name.Length) * NameCharacterWidth;
-        _hasCommittedEntries = grid.Rows.Any(row => row.Committed > 0);
+        _hasLabels = ListShownCells().Any(cell => !string.IsNullOrEmpty(cell.Label));
 
         var indexCount = grid.ListShownIndexes().Count();
         var availableWidth = maxWidth - _cellsLeft - 2;
         var preferredCellWidth = Math.Clamp(Math.Floor(availableWidth / indexCount) - CellGap, min: 17, max: 38);
-        _cellWidth = Math.Max(MeasureMinCellWidth(grid), preferredCellWidth);
+        _cellWidth = Math.Max(MeasureMinCellWidth(), preferredCellWidth);
         _indexesPerBlock = Math.Clamp((int)(availableWidth / (_cellWidth + CellGap)), 1, indexCount);
 
         var cellsRight = _cellsLeft + _indexesPerBlock * (_cellWidth + CellGap) + 2;
@@ -54,9 +54,10 @@ internal sealed class LogGridSvg
         foreach (var block in _grid.ListShownIndexes().Chunk(_indexesPerBlock))
         {
             _block = block;
+            _parts.Add(Svg.Text("wb-lg-heading", _cellsLeft - 6, _y + 17, "index", "end"));
             foreach (var index in block)
-                _parts.Add(Svg.Text("wb-lg-soft", CenterOf(index), _y + 18, $"{index}", "middle"));
-            _y += 26;
+                _parts.Add(Svg.Text("wb-lg-soft", CenterOf(index), _y + 17, $"{index}", "middle"));
+            _y += 30;
             foreach (var row in _grid.Rows) DrawRow(row);
         }
 
@@ -66,13 +67,19 @@ internal sealed class LogGridSvg
         return Svg.Drawing("wb-lg", $"lg-{hash}", "log-grid.css", (_width, _y + 8), _grid.Title, text, _parts);
     }
 
-    private static double MeasureMinCellWidth(LogGrid grid)
+    private IEnumerable<LogCell> ListShownCells() =>
+        _grid.Rows.SelectMany(row => _grid.ListShownIndexes().Select(index => row[index])).OfType<LogCell>();
+
+    /// <summary>Beside a command, a bare number would look like a part of it.</summary>
+    private string FormatTerm(LogCell cell) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(_hasLabels ? "term " : "")}{cell.Term}");
+
+    private double MeasureMinCellWidth()
     {
-        var cells = grid.Rows.SelectMany(row => grid.ListShownIndexes().Select(index => row[index]));
-        var longestLabelLength = cells.Max(cell => cell?.Label?.Length ?? 0);
-        var labelWidth = Math.Min(longestLabelLength, MaxLabelLength) * Svg.CharacterWidth + 10;
-        var indexWidth = $"{grid.LastShownIndex}".Length * DigitWidth;
-        return Math.Max(labelWidth, indexWidth);
+        var textLengths = ListShownCells().Select(cell => Math.Max(cell.Label?.Length ?? 0, FormatTerm(cell).Length));
+        var textWidth = Math.Min(textLengths.DefaultIfEmpty().Max(), MaxLabelLength) * Svg.BoldCharacterWidth + 6;
+        var indexWidth = $"{_grid.LastShownIndex}".Length * DigitWidth;
+        return Math.Max(textWidth, indexWidth);
     }
 
     private double LeftOf(long index) => _cellsLeft + (index - _block[0]) * (_cellWidth + CellGap);
@@ -142,19 +149,16 @@ internal sealed class LogGridSvg
         if (hasLabel) tooltip += $": {cell.Label}";
         if (isCommitted) tooltip += ", committed";
 
-        var uncommittedClass = _hasCommittedEntries ? "wb-lg-open" : "wb-lg-cell";
-        var term = cell.Term.ToString(CultureInfo.InvariantCulture);
-        var termY = _y + (hasLabel ? 17 : 25);
         var group = Svg.Group(
-            isCommitted ? "wb-lg-committed" : uncommittedClass,
+            isCommitted ? "wb-lg-committed" : "wb-lg-open",
             Svg.Hue(cell.Term),
             Svg.Title(tooltip),
             Svg.Rect("wb-lg-box", LeftOf(index) + 1, _y + 1, _cellWidth - 2, CellHeight - 2),
-            Svg.Text("wb-lg-term", CenterOf(index), termY, term, "middle"));
+            Svg.Text("wb-lg-term", CenterOf(index), _y + (hasLabel ? 33 : 25), FormatTerm(cell), "middle"));
         if (hasLabel)
         {
             var label = Words.Cut(cell.Label, MaxLabelLength);
-            group.Add(Svg.Text("wb-lg-small", CenterOf(index), _y + 32, label, "middle"));
+            group.Add(Svg.Text("wb-lg-command", CenterOf(index), _y + 17, label, "middle"));
         }
 
         return group;
@@ -242,12 +246,15 @@ internal sealed class LogGridSvg
     private List<(string Class, string Text)> ListLegendEntries()
     {
         var entries = new List<(string, string)>();
-        if (_hasCommittedEntries)
-            entries.AddRange([("wb-lg-committed", "committed"), ("wb-lg-open", "not known to be committed")]);
+        if (HasEntry(isCommitted: true)) entries.Add(("wb-lg-committed", "committed"));
+        if (HasEntry(isCommitted: false)) entries.Add(("wb-lg-open", "not known to be committed"));
         if (_grid.Rows.Any(row => row.Snapshot >= _grid.FirstShownIndex))
             entries.Add(("wb-lg-hatched", "in a snapshot"));
         if (_grid.Rows.Any(row => row.RingedIndexes.Any(index => index >= _grid.FirstShownIndex)))
             entries.Add(("wb-lg-ring", LogGrid.RingLegend));
         return entries;
+
+        bool HasEntry(bool isCommitted) => _grid.Rows.Any(row =>
+            _grid.ListShownIndexes().Any(index => row[index] is not null && (index <= row.Committed) == isCommitted));
     }
 }

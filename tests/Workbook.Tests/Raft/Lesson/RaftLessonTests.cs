@@ -28,6 +28,16 @@ public sealed class RaftLessonTests
         Assert.StartsWith("leads term", healthy.Roles().Strips[0].Cells[^1].Label);
     }
 
+    [Fact]
+    public void The_note_below_the_roles_explains_only_bars_that_are_drawn()
+    {
+        var leaderless = RaftScenarios.OneCanWin(1, new() { ResetTimerSparingly = false }).Run.Roles();
+        var labels = leaderless.Strips.SelectMany(strip => strip.Cells).Select(bar => bar.Label);
+
+        Assert.Contains(leaderless.Note.Split('“', '”')[1], labels);
+        Assert.DoesNotContain("?", new RaftCluster(servers: 3, seed: 1).Run.Roles().Note);
+    }
+
     [Theory]
     [InlineData('a', true, "a b e f")]
     [InlineData('b', false, "b f")]

@@ -317,11 +317,10 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
         if (_servers.Any(server => DrawVote(server) is not null))
             return [(Yes, $"votes for {_election!.CandidateId}"), (No, $"refuses {_election.CandidateId}")];
 
-        List<(TileView, string)> legend =
-        [
-            (sample, "committed"),
-            (sample with { Finality = Finality.Tentative }, "not committed yet"),
-        ];
+        List<(TileView, string)> legend = Safety.HighestCommitIndex > 0 ? [(sample, "committed")] : [];
+
+        // A scenario may begin with old entries, and nobody knows whether they were committed.
+        legend.Add((sample with { Finality = Finality.Tentative }, "not known to be committed"));
         if (history.ErasedEntries.Count > 0) legend.Add((sample with { Finality = Finality.Lost }, "erased"));
         return legend;
     }

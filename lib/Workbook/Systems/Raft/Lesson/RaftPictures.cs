@@ -16,11 +16,11 @@ public static class RaftPictures
             .Where(record => record.Kind == TraceKind.State || record.Event is NodeCrashed or NodeRestarted)
             .ToLookup(record => record.Node.Name, record => (At: record.Time.SinceStart, record.Event));
         var names = run.View.Nodes.Count > 0 ? run.View.Nodes : run.Nodes.Select(node => node.Id.Name);
-        var strips = names.Select(name => new Strip(name, [.. DrawBars(name)]));
+        var strips = names.Select(name => new Strip(name, [.. DrawBars(name)])).ToList();
         return new("Who is a candidate, and who leads", strips)
         {
             Ticks = [(0, "0"), (0.5, Words.Time(end / 2)), (1, Words.Time(end))],
-            Note = "“3?” is a candidate in term 3, and a solid bar is a leader. Followers have no bar.",
+            Note = ExplainBars([.. strips.SelectMany(strip => strip.Cells)]),
         };
 
         IEnumerable<StripCell> DrawBars(string name)
@@ -31,6 +31,17 @@ public static class RaftPictures
                 if (DrawBar(change.Event, change.At / end, until / end) is { } bar) yield return bar;
             }
         }
+    }
+
+    /// <summary>Explains only the kinds of bars that the picture has.</summary>
+    private static string ExplainBars(List<StripCell> bars)
+    {
+        List<string> sentences = [];
+        if (bars.Exists(bar => bar.Accent == Accent.Strong)) sentences.Add("A solid bar is a leader.");
+        if (bars.Find(bar => bar.Accent == Accent.Normal) is { } candidate)
+            sentences.Add($"“{candidate.Label}” is a candidate in term {candidate.Hue}.");
+        sentences.Add("Followers have no bar.");
+        return string.Join(' ', sentences);
     }
 
     /// <summary>

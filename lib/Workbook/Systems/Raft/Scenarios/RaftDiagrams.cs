@@ -178,8 +178,16 @@ public static class RaftDiagrams
             .MaxBy(server => server.CurrentTerm);
         var rows = run.Nodes.Select(node => DrawRow(run, node)).ToList();
         var leaderRow = rows.Find(row => row.Name == leader?.Self.Name);
-        if (leaderRow is null) return new LogGrid("Logs", rows);
-        return new LogGrid("Logs", rows.Select(row => row.IsDown ? row : row.ComparedTo(leaderRow)));
+        if (leaderRow is null) return new LogGrid("The logs, while nobody leads", rows);
+
+        rows = rows.ConvertAll(row => row.IsDown ? row : row.ComparedTo(leaderRow));
+        var title = rows.Count(row => row.RingedIndexes.Count > 0) switch
+        {
+            0 => "Each running server has the leader's log",
+            1 => "One log differs from the leader's",
+            var count => $"{count} logs differ from the leader's",
+        };
+        return new LogGrid(title, rows);
     }
 
     private static string DescribeStatus(Simulation run, RaftServer server)
@@ -188,6 +196,6 @@ public static class RaftDiagrams
             other => other.Id == server.Self || run.Network.Connects(server.Self, other.Id));
         var isCutOff = 2 * reachableCount <= run.Nodes.Count;
         if (server.Role != Role.Leader) return isCutOff ? "cut off" : "";
-        return isCutOff ? $"leader of term {server.CurrentTerm}, cut off" : $"leader of term {server.CurrentTerm}";
+        return isCutOff ? $"leads term {server.CurrentTerm}, cut off" : $"leads term {server.CurrentTerm}";
     }
 }
