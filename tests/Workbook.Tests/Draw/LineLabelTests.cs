@@ -14,7 +14,8 @@ public sealed class LineLabelTests
         Assert.Equal(
             [("low", 10, 0, Palette.Color(1)), ("high", 100, 0, Palette.Color(0))],
             Notes(Two).Select(note =>
-                ((string)note["text"]!, (int)note["y"]!, (int)note["ay"]!, (string)note["arrowcolor"]!)));
+                (NameOf(note), (int)note["y"]!, (int)note["yshift"]!, (string)note["font"]!["color"]!)));
+        Assert.All(Notes(Two), note => Assert.False((bool)note["showarrow"]!));
         Assert.False(HasLegend(Two));
     }
 
@@ -23,7 +24,7 @@ public sealed class LineLabelTests
     {
         var figure = new Figure("t").Line([0, 9], [0, 5], "a").Line([0, 9], [10, 5], "b");
 
-        Assert.Equal([12, -12], Notes(figure).Select(note => (int)note["ay"]!));
+        Assert.Equal([-12, 12], Notes(figure).Select(note => (int)note["yshift"]!));
     }
 
     [Fact]
@@ -37,7 +38,7 @@ public sealed class LineLabelTests
     [Fact]
     public void A_long_name_is_wrapped_and_stays_literal() => Assert.Equal(
         "a &lt;b> that is<br>much too long",
-        (string?)Notes(Two.Line([0, 9], [0, 50], "a <b> that is much too long"))[1]["text"]);
+        NameOf(Notes(Two.Line([0, 9], [0, 50], "a <b> that is much too long"))[1]));
 
     [Fact]
     public void Points_stay_in_the_legend_beside_labeled_lines()
@@ -99,6 +100,9 @@ public sealed class LineLabelTests
 
         Assert.Equal("path", (string?)FigureTests.Layout(figure)["shapes"]![0]!["type"]);
     }
+
+    /// <summary>A name without the tag that colors it.</summary>
+    private static string NameOf(JsonNode note) => ((string)note["text"]!).Split('>', 2)[1].Replace("</span>", "");
 
     private static bool HasLegend(Figure figure) => (bool)FigureTests.Layout(figure)["showlegend"]!;
 

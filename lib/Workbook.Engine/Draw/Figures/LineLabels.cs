@@ -166,7 +166,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
         trace.Members[path] is ImmutableArray<double?> numbers ? numbers.Select(number => number ?? double.NaN) : [];
 }
 
-/// <summary>A line's name. A stroke in the line's color leads from the line to it.</summary>
+/// <summary>A line's name, in its color. A pointer would look like a part of the line.</summary>
 /// <param name="Panel">The number of the line's panel.</param>
 /// <param name="Trace">The line's number in that panel.</param>
 /// <param name="Name">The line's name.</param>
@@ -182,7 +182,6 @@ internal sealed record LineLabel(int Panel, int Trace, string Name, object? Colo
     private const int LetterWidth = 7;
     private const int RowHeight = 17;
     private const int Gap = 6;
-    private const int StrokeLength = 18;
 
     /// <summary>The pixels by which the name stands higher than the line's end.</summary>
     public double Shift { get; init; }
@@ -191,25 +190,31 @@ internal sealed record LineLabel(int Panel, int Trace, string Name, object? Colo
 
     public int Height => Rows.Count * RowHeight + Gap;
 
-    public int Width => StrokeLength + Gap + LetterWidth * Rows.Select(row => row.Length).DefaultIfEmpty().Max();
+    public int Width => 2 * Gap + LetterWidth * Rows.Select(row => row.Length).DefaultIfEmpty().Max();
 
     private List<string> Rows { get; } = PlotlyText.Wrap(Name, LineLength);
 
     public JsonMembers ToAnnotation()
     {
-        // The stroke begins after a gap, so that nobody takes it for data. It is thick enough to
-        // show its color, which tells apart lines that end together.
-        var stroke = JsonMembers.None
-            .With("showarrow", true).With("arrowhead", 0).With("arrowcolor", Color)
-            .With("arrowwidth", 3).With("standoff", 5)
-            .With("ax", StrokeLength).With("ay", (int)Math.Round(-Shift));
-
         var text = string.Join("<br>", Rows.Select(PlotlyText.Escape));
         var xAxisName = FigureLayout.AxisNameOf("x", Panel);
         var yAxisName = FigureLayout.AxisNameOf("y", Panel);
-        return stroke
-            .With("text", text).With("align", "left")
-            .With("xref", $"{xAxisName} domain").With("x", 1).With("xanchor", "left")
-            .With("yref", yAxisName).With("y", Y).With("yanchor", "middle");
+        return JsonMembers.None
+            .With("text", UsePageColor(text)).With("font.color", Color).With("align", "left").With("showarrow", false)
+            .With("xref", $"{xAxisName} domain").With("x", 1).With("xanchor", "left").With("xshift", Gap)
+            .With("yref", yAxisName).With("y", Y).With("yanchor", "middle").With("yshift", (int)Math.Round(Shift));
+    }
+
+    /// <summary>
+    /// Text needs more contrast than a line, and no one color has that on both light and dark. So a
+    /// name takes the page's shade of its hue, if the page has <c>kit.css</c>.
+    /// </summary>
+    private string UsePageColor(string text)
+    {
+        var hue = Enumerable.Range(0, Palette.Count).FirstOrDefault(index => Palette.Color(index).Equals(Color), -1);
+        if (hue < 0) return text;
+
+        var variable = Palette.Name(hue) == "gray" ? "soft" : Palette.Name(hue);
+        return $"<span style=\"fill:var(--{variable},{Color})\">{text}</span>";
     }
 }

@@ -13,9 +13,10 @@ public sealed class RacePictureTests
         Assert.Equal(
             ["the paper's formula", "simulated races"],
             traces.Where(trace => (bool?)trace!["showlegend"] != false).Select(trace => (string?)trace!["name"]));
-        Assert.Equal(
-            ["10 % of the<br>power", "20 % of the<br>power"],
-            figure.ToJsonObject()["layout"]!["annotations"]!.AsArray().Select(label => (string?)label!["text"]));
+        Assert.Collection(
+            figure.ToJsonObject()["layout"]!["annotations"]!.AsArray().Select(label => (string?)label!["text"]),
+            label => Assert.Contains("10 %", label),
+            label => Assert.Contains("20 %", label));
         Assert.Equal(
             [1, 0.2045873, 0.0509779, 0.0131722, 0.0034552],
             traces[1]!["y"]!.AsArray().Select(chance => Math.Round((double)chance!, 7)));
