@@ -133,12 +133,15 @@ internal sealed class CheckMachine(Node node, Simulation run)
     }
 
     /// <summary>
-    /// Shows a collection's last items. If we have only its beginning, it shows the first items.
+    /// Shows a collection's first item and its last ones. If we have only its beginning, it shows
+    /// the first items.
     /// </summary>
     private static StageJson WriteCollection(IReadOnlyList<string> items, int totalCount)
     {
         var hasAllItems = items.Count == totalCount;
-        var shownItems = hasAllItems ? items.TakeLast(MaxItems) : items.Take(MaxItems);
+        var shownItems = hasAllItems
+            ? items.Take(1).Concat(items.Skip(1).TakeLast(MaxItems - 1))
+            : items.Take(MaxItems);
         return StageJson.Of((shownItems, totalCount, hasAllItems));
     }
 

@@ -120,8 +120,8 @@ export interface TrackValues {
   cuts: Flag[];
 }
 
-/** A field of a check's machine. A collection has its last items, or else its first. */
-export type FieldValue = string | [items: string[], count: number, areLast: Flag] | null;
+/** A field of a check's machine. A collection has its first item and its last ones, or else its first ones. */
+export type FieldValue = string | [items: string[], count: number, hasLast: Flag] | null;
 
 export type Chip = [text: string, hue: Hue, isTentative: Flag];
 

@@ -20,7 +20,7 @@ const tidyValue = text => text
   .replace(/\b([\dA-F]{6})[\dA-F]{18}…/gi, "$1…")
   .replace(/=…$/, "");
 
-// A value that is too long loses the names of its members, or its oldest items.
+// A value that is too long loses the names of its members, or the items in its middle.
 /** @param {FieldValue} value @param {number} letters */
 function writeField(value, letters = Infinity) {
   if (value === null) return "–";
@@ -28,12 +28,14 @@ function writeField(value, letters = Infinity) {
     const unwrappedText = tidyValue(value).replace(/^\((\w+=.*)\)$/, "$1");
     return unwrappedText.length <= letters ? unwrappedText : tidyValue(value).replace(/\b[A-Z]\w*=/g, "");
   }
-  const [items, count, areLast] = value;
+  const [items, count, hasLast] = value;
   for (let shownCount = items.length; ; shownCount--) {
-    const shownItems = (areLast ? items.slice(items.length - shownCount) : items.slice(0, shownCount)).map(tidyValue);
+    // If only one item fits, it is the newest.
+    const startCount = hasLast ? Number(shownCount > 1) : shownCount;
+    const start = items.slice(0, startCount).map(tidyValue);
+    const end = items.slice(items.length - shownCount + startCount).map(tidyValue);
     const rest = count > shownCount ? [`${(count - shownCount).toLocaleString("en")} more`] : [];
-    const parts = areLast ? [...rest, ...shownItems] : [...shownItems, ...rest];
-    const text = `[${parts.join(", ")}]`;
+    const text = `[${[...start, ...rest, ...end].join(", ")}]`;
     if (text.length <= letters || count === 0) return text;
     if (shownCount <= 1) return letters >= 24 || count === 1 ? text : `${count.toLocaleString("en")} items`;
   }

@@ -178,6 +178,22 @@ public sealed class CheckStageTests
         Assert.InRange(Record(check, "").ToSegment().Text.Length, 1, 100_000);
     }
 
+    [Fact]
+    public void A_long_list_keeps_its_first_item_and_its_last()
+    {
+        var check = Explore.Runs(1, run =>
+        {
+            run.Add("n0", () => new Flooder(messages: 20));
+            run.Always("nothing", () => true).RunFor(1.Seconds());
+        });
+        var recording = Record(check, "");
+        var machine = new CheckMachine(recording.Machines[0], recording.Playback.Run);
+
+        machine.ReadState(ignoresLimit: true);
+
+        Assert.Matches("script.*Keep", machine.ListChanges([]).Last().Json);
+    }
+
     private static CheckRecording Record(Exploration check, string moves) =>
         check.Play().Record(StageScript.Read($"seed {Playback.ChooseSchedule(check)!.Seed}; {moves}"));
 
