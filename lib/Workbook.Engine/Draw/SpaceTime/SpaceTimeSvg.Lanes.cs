@@ -23,30 +23,6 @@ internal sealed partial class SpaceTimeSvg
     private IEnumerable<double> ListLaneXs(StateSpan span) =>
         span.Nodes.Where(_laneXByNode.ContainsKey).Select(node => _laneXByNode[node]);
 
-    private XElement DrawShading()
-    {
-        var group = Svg.Group("wb-st-shading");
-        foreach (var fault in _window.StateSpans.Where(span => span.IsFault))
-        {
-            foreach (var x in ListLaneXs(fault)) group.Add(ShadeLane(fault, x));
-        }
-
-        return group;
-    }
-
-    private XElement ShadeLane(StateSpan fault, double x)
-    {
-        var isCrash = fault.Kind == StateSpanKind.Crashed;
-        var halfWidth = isCrash ? 13 : _laneSpacing / 2;
-        var left = Math.Max(_firstLaneX - 30, x - halfWidth);
-        var right = Math.Min(LanesRight, x + halfWidth);
-        var top = YAt(fault.From);
-
-        var rect = Svg.Rect(isCrash ? "wb-st-dead" : "wb-st-apart", left, top, right - left, BottomOf(fault) - top);
-        rect.Add(Svg.Title(SpaceTimeAlt.DescribeSpan(fault)));
-        return rect;
-    }
-
     private XElement DrawRuler()
     {
         var ruler = Svg.Group("wb-st-ruler");
@@ -107,7 +83,7 @@ internal sealed partial class SpaceTimeSvg
         var parts = new List<object?>();
         foreach (var cut in _scale.Cuts)
         {
-            var y = (YAt(cut.From) + YAt(cut.To)) / 2;
+            var y = MiddleOf(cut);
             foreach (var x in _laneXByNode.Values)
             {
                 parts.Add(Svg.Rect("wb-st-cut", x - 14, y - 4, 28, 8));
@@ -116,71 +92,43 @@ internal sealed partial class SpaceTimeSvg
                 _labels.TryReserve(new(x - 14, y - 8, 28, 16));
             }
 
+            if (_isNarrow) continue;
             var labelWidth = MeasureWidth(cut.Label);
-            var labelRight = RulerRight;
-            if (_isNarrow)
-            {
-                // There is no ruler, so the label goes beside the first lane if it fits there.
-                var labelLeft = _firstLaneX + 15;
-                var hasRoom = _labels.TryReserve(new(labelLeft, y - 8, labelWidth, LineHeight));
-                if (!hasRoom) continue;
-                labelRight = labelLeft + labelWidth;
-            }
-
-            parts.Add(Svg.Text("wb-st-soft", labelRight, y + 4, cut.Label, "end"));
-            _labels.Reserve(new(labelRight - labelWidth, y - 8, labelWidth, LineHeight));
+            parts.Add(Svg.Text("wb-st-soft", RulerRight, y + 4, cut.Label, "end"));
+            _labels.Reserve(new(RulerRight - labelWidth, y - 8, labelWidth, LineHeight));
         }
 
         return Svg.Group("wb-st-cuts", parts);
     }
 
-    /// <summary>Earlier labels get better places: faults, then marks, and then states.</summary>
-    private XElement DrawMarksAndSpanLabels()
+    /// <summary>Without a ruler, a cut's label goes beside the first lane if it fits.</summary>
+    private XElement DrawNarrowCutLabels()
     {
-        var group = Svg.Group("wb-st-marks");
-        foreach (var span in _window.StateSpans)
+        var group = Svg.Group("wb-st-cuts");
+        var left = _firstLaneX + 15;
+        foreach (var cut in _scale.Cuts)
         {
-            if (span.Kind == StateSpanKind.Crashed) group.Add(LabelCrash(span));
-            else if (span.Kind == StateSpanKind.Partitioned) group.Add(LabelPartition(span));
+            var y = MiddleOf(cut);
+            if (_labels.TryReserve(new(left, y - 8, MeasureWidth(cut.Label), LineHeight)))
+                group.Add(Svg.Text("wb-st-soft", left, y + 4, cut.Label));
         }
 
-        var marks = _window.Marks.Where(mark => !IsRemark(mark))
+        return group;
+    }
+
+    private double MiddleOf(SpaceTimeScale.Cut cut) => (YAt(cut.From) + YAt(cut.To)) / 2;
+
+    /// <summary>Earlier labels get better places: marks, and then states.</summary>
+    private XElement DrawMarksAndStateLabels()
+    {
+        var group = Svg.Group("wb-st-marks");
+        var marks = _window.Marks.Where(mark => !IsRemark(mark) && FindBandOf(mark) is null)
             .OrderByDescending(mark => IsThick(mark.Accent))
             .ThenByDescending(mark => mark.Kind);
         foreach (var mark in marks) group.Add(DrawMark(mark));
 
         foreach (var state in _window.StateSpans.Where(span => !span.IsFault)) group.Add(LabelState(state));
         return group;
-    }
-
-    /// <summary>A crash that began before the window is named at the window's top.</summary>
-    private IEnumerable<XElement?> LabelCrash(StateSpan crash)
-    {
-        var y = YAt(crash.From);
-        var beginsInWindow = crash.From >= _window.From;
-        var defaultLabel = beginsInWindow ? "crash" : "down";
-        var label = crash.Label.Length > 0 ? crash.Label : defaultLabel;
-        foreach (var x in ListLaneXs(crash))
-        {
-            if (beginsInWindow) yield return DrawCross(x, y, size: 6);
-            yield return DrawLabelBeside(x, y, label, "wb-st-alarm", isRequired: true);
-            if (crash.To is not { } restartTime || restartTime > _window.To) continue;
-
-            // The sign of a quick restart must not cover the cross.
-            var restartY = Math.Max(YAt(restartTime), y + LineHeight);
-            yield return DrawRestartSign(x, restartY);
-            yield return DrawLabelBeside(x, restartY, "restart", "wb-st-bold", isRequired: true);
-        }
-    }
-
-    private XElement? LabelPartition(StateSpan partition)
-    {
-        var laneXs = ListLaneXs(partition).ToList();
-        if (laneXs.Count == 0 || partition.To == _window.From) return null;
-
-        var label = partition.Label;
-        if (label.Length == 0 && partition.From < _window.From) label = "cut off";
-        return DrawLabelBeside(laneXs[0], YAt(partition.From) + 10, label, "wb-st-bold", isRequired: true);
     }
 
     private IEnumerable<XElement?> LabelState(StateSpan state)
@@ -223,7 +171,8 @@ internal sealed partial class SpaceTimeSvg
         if (mark.Node is null)
         {
             group.Add(Svg.Line("wb-st-moment", _firstLaneX - 28, y, LanesRight, y));
-            group.Add(DrawSystemWideLabel(y, mark.Label, labelClass));
+            if (FindBandOf(mark) is { } band) group.Add(LabelEdgeOfBand(band, mark, labelClass));
+            else group.Add(DrawSystemWideLabel(y, mark.Label, labelClass));
             return group;
         }
 
@@ -268,8 +217,4 @@ internal sealed partial class SpaceTimeSvg
 
     private static XElement DrawDiamond(double x, double y) =>
         Svg.Path("wb-st-mark", $"M{x} {y - 6}L{x + 6} {y}L{x} {y + 6}L{x - 6} {y}Z");
-
-    /// <summary>The sign for a restart: a circular arrow.</summary>
-    private static XElement DrawRestartSign(double x, double y) => Svg.Path("wb-st-again",
-        $"M{x + 5} {y - 2}A5.5 5.5 0 1 0 {x + 5} {y + 3}M{x + 5.5} {y - 6.5}L{x + 5.5} {y - 1.5}L{x + 0.5} {y - 1.5}");
 }

@@ -102,18 +102,21 @@ internal sealed partial class SpaceTimeSvg
     }
 
     /// <summary>The most important labels choose their places first, and lie on top.</summary>
-    private List<XElement> DrawLabels()
+    private List<XElement?> DrawLabels()
     {
         foreach (var ring in _window.Marks.Where(mark => mark is { Kind: MarkKind.Fatal, Node: not null }))
             _labels.Reserve(new(_laneXByNode[ring.Node!] - 16, YAt(ring.At) - 16, Width: 32, Height: 32));
 
+        // A number or an arrow's label may move aside, but a fault's label must stay at its band.
+        var faults = DrawFaultLabels();
+        var cutLabels = _isNarrow ? DrawNarrowCutLabels() : null;
         var callouts = Svg.Group("wb-st-callouts", _window.Callouts.Select(DrawCallout));
         var thickArrowLabels = DrawArrowLabels(ofThickArrows: true);
-        var marks = DrawMarksAndSpanLabels();
+        var marks = DrawMarksAndStateLabels();
         var nodeValues = DrawNodeValues();
         var thinArrowLabels = DrawArrowLabels(ofThickArrows: false);
         var repeatedNames = DrawRepeatedNames();
-        return [nodeValues, thinArrowLabels, repeatedNames, marks, thickArrowLabels, callouts];
+        return [cutLabels, nodeValues, thinArrowLabels, repeatedNames, faults, marks, thickArrowLabels, callouts];
     }
 
     private List<XElement> DrawHeader()
@@ -251,11 +254,12 @@ internal sealed partial class SpaceTimeSvg
             yield return ([Svg.Rect("wb-st-apart", 0, -11, 26, 14)], "cut off");
         if (_window.Marks.Any(mark => mark.Kind == MarkKind.Fatal))
             yield return ([Svg.Circle("wb-st-ring", 13, -4, radius: 8)], "here it went wrong");
-        if (_window.NodeValues.Any(value => value.Value is ReplayLog { Committed: > 0 }))
-        {
+
+        var logs = _window.NodeValues.Select(value => value.Value).OfType<ReplayLog>().ToList();
+        if (logs.Exists(log => log.Cells.Count > 0 && log.Committed >= log.First))
             yield return ([Svg.Rect("wb-st-tile wb-st-firm", 1, -12, 24, 15)], "committed");
+        if (logs.Exists(log => log.Cells.Count > 0 && log.Committed < log.First + log.Cells.Count - 1))
             yield return ([Svg.Rect("wb-st-tile wb-st-open", 1, -12, 24, 15)], "not known to be committed");
-        }
 
         var states = _window.StateSpans
             .Where(span => !span.IsFault && span.Label.Length > 0)
