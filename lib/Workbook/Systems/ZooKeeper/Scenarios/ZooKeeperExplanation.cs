@@ -60,10 +60,11 @@ internal static class ZooKeeperExplanation
         (_, Forward { Request: SetData { Path: "/f2" } }) =>
             "c1 sends four writes through s2. The write of /f2 is held up on its way to the leader, s1.",
         (TraceKind.Delivered, Forward { Request: Create }) when !keepsOrder =>
-            "s1 does not wait for the missing write. It creates /ready again while /f2 is still old.",
+            "s1 does not wait for the missing write. It executes the other three, "
+                + "so it creates /ready again while /f2 is still old.",
         (TraceKind.Delivered, Notification { Kind: EventKind.Deleted }) =>
             "c2's watch fires, so c2 starts over. It will trust the parts as soon as it finds /ready again.",
-        _ => ExplainWrite(record),
+        _ => keepsOrder ? ExplainWrite(record) : null,
     };
 
     public static string? ExplainStaleRead(TraceRecord record) => DeliveredContentOf(record) switch

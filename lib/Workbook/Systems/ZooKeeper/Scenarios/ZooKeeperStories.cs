@@ -65,7 +65,16 @@ public static class ZooKeeperStories
         CreateCluster(schedule, rules).Play(cluster =>
         {
             CreateConfiguration(cluster);
-            cluster.Explain(record => ExplainReady(record, cluster.Options.Rules.KeepClientOrder));
+
+            // The four writes travel together, so their arrows would hide each other. The picture
+            // leaves out c1, and shows only the writes that have a caption.
+            HideReplication(cluster.DrawFromNow("s2", "s1", "s3", "c2"))
+                .Explain(record => ExplainReady(record, cluster.Options.Rules.KeepClientOrder));
+            var shows = cluster.Run.View.Shows;
+            cluster.Run.View = cluster.Run.View with
+            {
+                Shows = message => message is not Packet { Content: Forward } && shows(message),
+            };
             cluster.Run.Network.Hold(
                 held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
             cluster.Do("c1", session => session.Publish(root: "", [("f1", "new"), ("f2", "new")]))
@@ -86,6 +95,7 @@ public static class ZooKeeperStories
             var explainCommit =
                 CreateCommitExplainer(cluster, "c1 has deleted /ready. The new parts follow at once", "s3");
             HideReplication(cluster.DrawFromNow("s1", "s3", "c2"))
+                .SetTitle("The configuration changes while c2 reads it")
                 .Explain(record => explainCommit(record) ?? ExplainReadWithPath(cluster, record));
             cluster.Do("c1", session => session.Publish(root: "", [("f1", "new"), ("f2", "new")]))
                 .RunFor(5.Milliseconds())
@@ -112,6 +122,7 @@ public static class ZooKeeperStories
         CreateCluster(schedule, rules, clients: 3).Play(cluster =>
         {
             cluster.Create("/x", "old").RunFor(50.Milliseconds()).DrawFromNow("s1", "s2", "c1", "s3");
+            cluster.SetTitle("A client moves to a server that lags behind");
             var explainCommit = CreateCommitExplainer(cluster, "/x is “new”", "s2", "s3");
             HideReplication(cluster).Explain(record =>
             {
