@@ -12,7 +12,8 @@ public sealed partial class ReadmeTests
     public void The_picture_is_the_run_that_notebook_00_draws()
     {
         var cluster = new MapReduceCluster(MapReduceScenarios.Count, MapReduceScenarios.ThreeInputs, seed: 7);
-        var drawn = cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd().SpaceTime().ToSvg();
+        cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd();
+        var drawn = cluster.SetTitle("A job in which a worker crashes").SpaceTime().ToSvg();
         Golden.Check("data/pictures/one-crash.svg", drawn + "\n");
     }
 

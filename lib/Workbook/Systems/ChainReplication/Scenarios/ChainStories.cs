@@ -41,7 +41,7 @@ public static class ChainStories
     public static ScenarioRun MiddleDies(ChainRules? rules = null) => CreateChain(rules).Play(chain =>
     {
         chain.BeginStory("c1", "s1", "s2", "s3", ChainCluster.Master).CutOneWay("s2", "s3");
-        chain.HideMessages(message => message is Ack);
+        chain.SetTitle("The middle server dies with an update").HideMessages(message => message is Ack);
         chain.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, NewPredecessor) => "The master tells s3 that s1 is its predecessor now.",

@@ -12,6 +12,7 @@ public static class FarmExamples
     /// <param name="delay">The delay before C2 begins.</param>
     public static FarmCluster RunTwoIncrements(TimeSpan delay, FarmRules? rules = null) =>
         new FarmCluster(regions: 1, clients: 2, rules: rules)
+            .SetTitle("Two transactions add 1 to x")
             .DrawFromNow("B1", "C1", "P1", "C2")
             .Do("C1", client => client.Run(Increment))
             .RunFor(delay)

@@ -74,6 +74,7 @@ public static class MemcacheStories
         new MemcacheCluster(east: true, network: SteadyNetwork, rules: rules).Play(site =>
         {
             site.Write("k", "old", client: "c1").RunFor(2.Seconds()).DrawFromNow("Z", "c5", "east", "west");
+            site.SetTitle("A write and a read in the east");
             site.Explain(record => (record.Kind, record.Message) switch
             {
                 (TraceKind.Sent, SetMarker) => "c5 marks k in its cache.",

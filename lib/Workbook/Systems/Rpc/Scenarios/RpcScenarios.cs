@@ -82,7 +82,7 @@ public static class RpcScenarios
     /// <inheritdoc cref="Chaos" path="/param"/>
     public static ScenarioRun ForgottenTooEarly(Schedule schedule, RpcRules? rules = null)
     {
-        var store = new RpcCluster(clients: 1, schedule, rules);
+        var store = new RpcCluster(clients: 1, schedule, rules).SetTitle("An append whose first reply is lost");
         return PlayScript(store, rules, "A lost reply makes the server append twice", expected: "a", () =>
         {
             LoseReplies(store.Run, from: TimeSpan.Zero);

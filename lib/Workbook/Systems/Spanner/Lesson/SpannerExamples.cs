@@ -15,6 +15,7 @@ public static class SpannerExamples
         // The first transaction finds the leaders.
         bank.Transact(Transfer("x", "y", 0)).RunFor(20.Milliseconds());
 
+        bank.SetTitle("A transfer between two groups");
         bank.DrawFromNow().Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, Read) => "c1 reads x from A's leader and y from B's. Each leader locks its record.",
@@ -34,6 +35,7 @@ public static class SpannerExamples
         var leader = bank.LeaderOf("A")!.Value;
         var (index, replica) = bank.MembersOf("A").Index().First(member => member.Item != leader);
         bank.Transact(Set("x", 0)).RunFor(10.Milliseconds()).DrawFromNow("c1", leader, replica, "c2");
+        bank.SetTitle("A read at a replica that has missed a write");
         bank.Explain(record => (record.Kind, record.Message) switch
         {
             (TraceKind.Dropped, AppendEntries { Entries.Count: > 0 }) => $"The write x = 1 does not reach {replica}.",

@@ -11,7 +11,8 @@ public static class SundrExamples
     public static SundrCluster RunConcurrentCreates()
     {
         var files = new SundrCluster(users: "u1 u2 u3", groups: "tmp: u1 u2 u3").DrawFromNow("u1", "server", "u2");
-        files.Do("u1", client => client.Write("tmp/X", "1"))
+        files.SetTitle("Two users create files in one directory")
+            .Do("u1", client => client.Write("tmp/X", "1"))
             .Do("u2", client => client.Write("tmp/Y", "2"))
             .RunFor(30.Milliseconds());
         return files.Explain(record => record.Message switch
