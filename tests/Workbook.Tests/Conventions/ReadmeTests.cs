@@ -13,7 +13,7 @@ public sealed partial class ReadmeTests
     {
         var cluster = new MapReduceCluster(MapReduceScenarios.Count, MapReduceScenarios.ThreeInputs, seed: 7);
         cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd();
-        var drawn = cluster.SetTitle("A job in which a worker crashes").SpaceTime().ToSvg();
+        var drawn = cluster.SetTitle("The messages of our job").SpaceTime().ToSvg();
         Golden.Check("data/pictures/one-crash.svg", drawn + "\n");
     }
 
