@@ -9,10 +9,10 @@ import { test } from "node:test";
 
 const require = createRequire(new URL("../../.vscode/extensions/workbook/", import.meta.url));
 
-function load(file, modules, timers = {}) {
+function load(file, modules, globals = {}) {
   const exports = {};
-  new Function("require", "exports", ...Object.keys(timers), readFileSync(require.resolve(file), "utf8"))(
-    name => modules[name] ?? require(name), exports, ...Object.values(timers));
+  new Function("require", "exports", ...Object.keys(globals), readFileSync(require.resolve(file), "utf8"))(
+    name => modules[name] ?? require(name), exports, ...Object.values(globals));
   return exports;
 }
 
@@ -190,5 +190,173 @@ test("a reader without the kernel is offered the task, and a reload once it has 
     await new Promise(setImmediate);
     for (const exitCode of [1, 0]) await ended?.({ execution: { task }, exitCode });
     assert.deepEqual(done, expected);
+  }
+});
+
+/** Opens a protocol with a saved verdict. The test acts as the reader and the kernel. */
+async function openProtocol({ language = "csharp", between = [] } = {}) {
+  const [cells, commands] = [[], []];
+  const notebook = { notebookType: "jupyter-notebook", getCells: () => cells };
+  const output = text => ({ items: [{ data: new TextEncoder().encode(text) }] });
+  const create = ({ kind = "code", text, metadata = {}, outputs = [] }) => ({
+    kind, notebook, metadata, outputs, text,
+    get index() { return cells.indexOf(this); },
+    get document() { return { languageId: language, getText: () => this.text }; },
+  });
+  const tagged = tag => ({ id: tag, metadata: { tags: [tag] } });
+  const protocol = create({ text: "class Server;", metadata: tagged("protocol") });
+  cells.push(protocol, ...between.map(create),
+    create({ text: "runs.Play()", metadata: tagged("hide-input"), outputs: [output("saved")] }));
+
+  let listener, now = 0;
+  const report = (cellChanges, addedCells = []) =>
+    listener({ notebook, cellChanges, contentChanges: [{ addedCells }] });
+  const summarize = (cell, executionSummary) =>
+    report([{ cell: Object.assign(cell, { executionSummary }), executionSummary }]);
+  const editor = {
+    protocol,
+    commands,
+    editors: [{ notebook }],
+    get check() { return cells.at(-1); },
+    get checksRun() { return commands.filter(([name]) => name === "notebook.cell.execute").length; },
+    get shown() {
+      const [item] = this.check.outputs[0].items;
+      return item.mime === "text/markdown" ? "notice" : new TextDecoder().decode(item.data);
+    },
+    type: text => report([{ cell: Object.assign(protocol, { text }) }]),
+    put: (cell, index = cells.length - 1) => report([], [cells[index] = cell]),
+    /** Returns the function that ends the run. */
+    async start(cell) {
+      const startTime = ++now;
+      cell.outputs = [output("progress")];
+      await summarize(cell, { executionOrder: startTime });
+      return (success = true) => {
+        cell.outputs = [output("verdict")];
+        return summarize(cell, { executionOrder: startTime, success, timing: { startTime, endTime: ++now } });
+      };
+    },
+    run: async (cell, success) => (await editor.start(cell))(success),
+  };
+  const vscode = {
+    NotebookCellKind: { Code: "code", Markup: "markup" },
+    NotebookCellData: function (kind, text) { return { kind, text }; },
+    NotebookCellOutput: function (items) { return { items }; },
+    NotebookCellOutputItem: { text: (text, mime) => ({ ...output(text).items[0], mime }) },
+    NotebookEdit: { replaceCells: ([index], [data]) => ({ index, data }) },
+    NotebookRange: Array,
+    WorkspaceEdit: Map,
+    commands: { executeCommand: (name, { ranges }) => commands.push([name, ranges[0].start]) },
+    window: { visibleNotebookEditors: editor.editors },
+    workspace: {
+      notebookDocuments: [notebook],
+      onDidOpenNotebookDocument() {},
+      onDidChangeNotebookDocument: added => listener = added,
+      async applyEdit(edit) {
+        await new Promise(setImmediate);
+        for (const { index, data } of edit.get(notebook.uri)) await editor.put(create(data), index);
+        return true;
+      },
+    },
+  };
+  const modules = { vscode, "./folds.js": load("./folds.js", { vscode }) };
+  await load("./verdicts.js", modules, { Date: { now: () => ++now } }).activate({ subscriptions: [] });
+  return editor;
+}
+
+test("typing clears the verdict once, and the check keeps its code, its id and its fold", async () => {
+  const editor = await openProtocol();
+
+  await Promise.all([editor.type("class A"), editor.type("class A;")]);
+  await editor.type("class B;");
+
+  assert.equal(editor.shown, "notice");
+  assert.deepEqual([editor.check.text, editor.check.metadata.id], ["runs.Play()", "hide-input"]);
+  assert.deepEqual(editor.commands, [["notebook.cell.collapseCellInput", 1]]);
+});
+
+test("a verdict stays while its protocol does not change, and its check is not started", async () => {
+  const editor = await openProtocol();
+
+  await editor.run(editor.protocol);
+
+  assert.deepEqual([editor.shown, editor.commands], ["saved", []]);
+});
+
+test("the check follows an edited protocol that has run, and keeps its new verdict", async () => {
+  const editor = await openProtocol();
+  await editor.type("class A;");
+
+  await editor.run(editor.protocol);
+  assert.deepEqual(editor.commands.at(-1), ["notebook.cell.execute", 1]);
+
+  await editor.run(editor.check);
+  assert.deepEqual([editor.shown, editor.checksRun], ["verdict", 1]);
+});
+
+for (const [name, act] of Object.entries({
+  "has not run": () => {},
+  "has failed": editor => editor.run(editor.protocol, false),
+  "has changed again during its run": async editor => {
+    const end = await editor.start(editor.protocol);
+    await editor.type("class B;");
+    await end();
+  },
+})) {
+  test(`a check gives no verdict if the edited protocol ${name}`, async () => {
+    const editor = await openProtocol();
+    await editor.run(editor.protocol);
+    await editor.type("class A;");
+
+    await act(editor);
+    await editor.run(editor.check);
+
+    assert.deepEqual([editor.shown, editor.checksRun], ["notice", 0]);
+  });
+}
+
+test("an edit lets a running check end, and the check runs again behind the new protocol", async () => {
+  const editor = await openProtocol();
+  await editor.run(editor.protocol);
+  const end = await editor.start(editor.check);
+
+  await editor.type("class A;");
+  assert.equal(editor.shown, "progress");
+
+  // The protocol ends before VS Code has replaced the check.
+  await Promise.all([end(), editor.run(editor.protocol)]);
+  assert.deepEqual([editor.shown, editor.checksRun], ["notice", 1]);
+});
+
+test("undo does not bring an old verdict back", async () => {
+  const editor = await openProtocol();
+  // VS Code makes a new object for a restored cell.
+  const old = Object.create(editor.check);
+  await editor.type("class A;");
+
+  await editor.put(old);
+
+  assert.equal(editor.shown, "notice");
+});
+
+test("a notebook that is out of sight gets no command, which would reach another notebook", async () => {
+  const editor = await openProtocol();
+  editor.editors[0] = { notebook: {} };
+
+  await editor.type("class A;");
+  await editor.run(editor.protocol);
+
+  assert.deepEqual([editor.shown, editor.commands], ["notice", []]);
+});
+
+test("a check is a C# cell in the protocol's section, also below a cell of the reader's", async () => {
+  for (const [options, expected] of [
+    [{ between: [{ text: "1 + 1" }, { kind: "markup", text: "It calls `.Play()`." }] }, "notice"],
+    [{ between: [{ kind: "markup", text: "## Another topic" }] }, "saved"],
+    [{ between: [{ text: "class Other;", metadata: { metadata: { tags: ["protocol"] } } }] }, "saved"],
+    [{ language: "python" }, "saved"],
+  ]) {
+    const editor = await openProtocol(options);
+    await editor.type("class A;");
+    assert.equal(editor.shown, expected);
   }
 });

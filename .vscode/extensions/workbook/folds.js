@@ -22,6 +22,8 @@ async function fold() {
     await commands.executeCommand("notebook.cell.collapseCellInput", { ranges, document: notebook.uri });
 }
 
+exports.isFolded = isFolded;
+
 exports.activate = context => {
   context.subscriptions.push(
     window.onDidChangeActiveNotebookEditor(fold), window.onDidChangeNotebookEditorVisibleRanges(fold));
