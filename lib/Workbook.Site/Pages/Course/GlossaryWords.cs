@@ -28,10 +28,13 @@ public sealed class GlossaryWords
 
         if (_termsByForm.Count == 0) return;
 
+        var singulars = glossary.Terms.SelectMany(term => term.OtherForms.Prepend(term.Name))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
         // The longest first: a "fork" must not take the place of a "fork consistency".
         var escapedForms = _termsByForm.Keys.OrderByDescending(form => form.Length)
             .ThenBy(form => form, StringComparer.Ordinal)
-            .Select(Regex.Escape);
+            .Select(form => Regex.Escape(form) + (singulars.Contains(form) ? "" : ForbidSingularWordBefore(form)));
         const string wordCharacter = @"[\p{L}\p{N}_\-/]";
         var anyForm = string.Join('|', escapedForms);
         _termRegex = new Regex($"(?<!{wordCharacter})(?:{anyForm})(?!{wordCharacter})", RegexOptions.CultureInvariant);
@@ -69,6 +72,13 @@ public sealed class GlossaryWords
             yield return Capitalize(plural);
         }
     }
+
+    /// <summary>
+    /// No plural follows "a" or "each": in "a commit waits", the last word is a verb. The pattern
+    /// looks back only after the form has matched, which is rare.
+    /// </summary>
+    private static string ForbidSingularWordBefore(string plural) =>
+        $@"(?<!\b(?:an?|An?|[Ee]ach|[Ee]very|[Oo]ne)\s{Regex.Escape(plural)})";
 
     private static string Capitalize(string word) => char.ToUpperInvariant(word[0]) + word[1..];
 

@@ -56,6 +56,18 @@ public sealed class GlossaryTests
     }
 
     [Theory]
+    [InlineData("A commit waits for all copies.", "commit")]
+    [InlineData("So each commit waits.", "commit")]
+    [InlineData("A commit wait is short.", "commit wait")]
+    [InlineData("Extra commit waits add up.", "commit wait")]
+    public void A_verb_is_not_taken_for_the_plural_of_a_term(string text, string term)
+    {
+        var words = new GlossaryWords(Glossary.Of(CourseText.Parse("## commit\n\nA.\n\n## commit wait\n\nB.")));
+
+        Assert.Equal(term, Assert.Single(words.FindTerms(text)).Term.Name);
+    }
+
+    [Theory]
     [InlineData("", "has no terms")]
     [InlineData("# Only a title\n\ntext", "has no terms")]
     [InlineData("## lonely\n\n## other\n\nText.", "line 1: “lonely” has no definition")]
