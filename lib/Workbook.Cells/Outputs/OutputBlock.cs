@@ -15,7 +15,7 @@ public sealed record LinesOutput(string Kind, IReadOnlyList<string> Lines, strin
 public sealed record MarkupOutput(string Kind, string Html) : OutputBlock
 {
     /// <summary>
-    /// Rows of its tables; one with very many is shown in a box until the reader asks for all.
+    /// Rows of its outer tables. With very many, it stays in a box until the reader expands it.
     /// </summary>
     public int Rows { get; init; }
 }

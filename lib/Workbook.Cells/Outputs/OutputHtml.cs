@@ -48,11 +48,11 @@ internal static class OutputHtml
     private static string RenderMarkup(MarkupOutput output)
     {
         if (output.Rows <= MaxUnfoldedLines) return $"""<div class="output rich {output.Kind}">{output.Html}</div>""";
-        // The header row does not count.
-        var rowCount = (output.Rows - 1).ToString("N0", CultureInfo.InvariantCulture);
+
+        // The button promises no number of rows. A table that was cut says so itself.
         return $"""
             <div class="output rich {output.Kind} tall">{output.Html}</div>
-            <button type="button" class="all-rows">Show all {rowCount} rows</button>
+            <button type="button" class="all-rows">Expand the table</button>
             """;
     }
 

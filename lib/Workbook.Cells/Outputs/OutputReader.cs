@@ -21,8 +21,8 @@ internal sealed partial class OutputReader(
 
     private static readonly string[] BitmapMimeTypes = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 
-    [GeneratedRegex(@"<tr[\s>]", RegexOptions.IgnoreCase)]
-    private static partial Regex TableRowPattern();
+    [GeneratedRegex(@"<(table|/table|tr)[\s>]", RegexOptions.IgnoreCase)]
+    private static partial Regex TableTagPattern();
 
     /// <summary>The block that shows one output.</summary>
     public OutputBlock Read(CellOutput output) => output switch
@@ -49,7 +49,7 @@ internal sealed partial class OutputReader(
         if (data.TryGetValue("text/html", out var html))
         {
             var pageHtml = RemoveSharedParts(WithSourcePages(html));
-            return new MarkupOutput("html", pageHtml) { Rows = TableRowPattern().Count(html) };
+            return new MarkupOutput("html", pageHtml) { Rows = CountOuterRows(html) };
         }
 
         if (data.TryGetValue("image/svg+xml", out var svg)) return new MarkupOutput("svg", RemoveSharedParts(svg));
@@ -58,6 +58,24 @@ internal sealed partial class OutputReader(
             return new ImageOutput($"data:{bitmap};base64,{data[bitmap]}", ToAltText(plainText, "An image."));
         if (plainText is not null) return ToLines("value", plainText);
         return ToLines("value", data.Values.FirstOrDefault(""));
+    }
+
+    /// <summary>
+    /// A table inside a row does not count: .NET Interactive folds one into each row of a list of
+    /// objects. This code also runs in the page, which loads no HTML parser for .NET.
+    /// </summary>
+    private static int CountOuterRows(string html)
+    {
+        var rowCount = 0;
+        var depth = 0;
+        foreach (var tag in TableTagPattern().Matches(html).Select(match => match.Groups[1].Value.ToLowerInvariant()))
+        {
+            if (tag == "table") depth++;
+            else if (tag == "/table") depth--;
+            else if (depth == 1) rowCount++;
+        }
+
+        return rowCount;
     }
 
     /// <summary>

@@ -230,6 +230,20 @@ public sealed partial class PageTests
     }
 
     [Theory]
+    [InlineData(20, false)]
+    [InlineData(50, true)]
+    public async Task Only_the_rows_of_the_outer_table_make_it_long(int rowCount, bool isBoxed)
+    {
+        const string row = "<tr><td><details><table><tr><td>a</td></tr><tr><td>1</td></tr></table></details></td></tr>";
+        var table = $"<table>{string.Concat(Enumerable.Repeat(row, rowCount))}</table>";
+
+        var html = await Rendering.HtmlAsync(
+            Notebook("01-sample", (Code("c1", "1"), Ran("c1", Shown(("text/html", table))))));
+
+        Assert.Equal(isBoxed, html.Contains("class=\"all-rows\"", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("""<div data-check="Sum" data-passed="false"></div>""", true)]
     [InlineData("<p>Only a result.</p>", false)]
     public async Task A_solution_speaks_of_a_check_only_if_its_exercise_has_one(string output, bool hasCheck)
