@@ -64,6 +64,21 @@ public sealed class ChartAxisTests
         Assert.Contains("20 points, most 2024-03-20", ForeignChart.Of(line)!.Plain);
     }
 
+    [Theory]
+    [InlineData(800, 600, 600)]
+    [InlineData(600, 250, 250)]
+    [InlineData(600, 600, null)]
+    public void A_chart_keeps_its_height_unless_its_whole_size_is_the_default(int width, int height, int? shown)
+    {
+        var chart = Chart.Point([1], [2]).WithSize(width, height);
+
+        Assert.Equal(shown, (int?)JsonNode.Parse(ForeignChart.Of(chart)!.Plotly!)!["layout"]!["height"]);
+    }
+
+    [Fact]
+    public void A_graph_says_what_its_areas_show() =>
+        Assert.Contains("ranks", ForeignChart.Of(Chart.Graph([], [("a", 1.0)], valuesName: "ranks"))!.Plotly);
+
     [Fact]
     public void A_word_of_digits_stays_a_word() =>
         Assert.Contains("\"autotypenumbers\":\"strict\"", ForeignChart.Of(Chart.Column([("404", 2)]))!.Plotly);

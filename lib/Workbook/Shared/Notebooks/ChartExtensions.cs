@@ -134,11 +134,13 @@ public static class ChartExtensions
         /// <param name="links">The arrows. One is left out unless both its ends are drawn.</param>
         /// <param name="sizes">The nodes, each with a value above 0.</param>
         /// <param name="colorOf">A node's color as <c>#rrggbb</c>. The default is blue.</param>
+        /// <param name="valuesName">The values' name in the caption: <c>ranks</c>.</param>
         public static GenericChart Graph(
             IEnumerable<(string From, string To)> links,
             IEnumerable<(string Node, double Value)> sizes,
-            Func<string, string>? colorOf = null) =>
-            GraphChart.Draw(links, [.. sizes], colorOf ?? (_ => Palette.Color(0)));
+            Func<string, string>? colorOf = null,
+            string valuesName = "values") =>
+            GraphChart.Draw(links, [.. sizes], colorOf ?? (_ => Palette.Color(0)), valuesName);
 
         /// <summary>Bars that count how many of the values fall into each range.</summary>
         public static GenericChart Histogram<TX>(IEnumerable<TX> X, string? Name = null) =>

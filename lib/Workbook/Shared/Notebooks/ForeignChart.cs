@@ -43,8 +43,13 @@ internal static class ForeignChart
     {
         var chart = JsonNode.Parse(Serialize(type, value))!.AsObject();
         if (chart["layout"] is not JsonObject layout) return chart;
-        if ((double?)layout["width"] == PlotlyNetSize) layout.Remove("width");
-        if ((double?)layout["height"] == PlotlyNetSize) layout.Remove("height");
+
+        // The default height may be a choice if the width is one, as in WithSize(800, 600).
+        if ((double?)layout["width"] == PlotlyNetSize)
+        {
+            layout.Remove("width");
+            if ((double?)layout["height"] == PlotlyNetSize) layout.Remove("height");
+        }
 
         // The default template, which we left out, has this setting. Without it, a few labels such
         // as "404" would make an axis numeric.

@@ -21,7 +21,8 @@ internal static class GraphChart
     public static GenericChart Draw(
         IEnumerable<(string From, string To)> links,
         List<(string Name, double Value)> sizes,
-        Func<string, string> colorOf)
+        Func<string, string> colorOf,
+        string valuesName)
     {
         var valueByNode = sizes.OrderByDescending(node => node.Value).Take(MaxNodes).ToDictionary();
         var arrows = links.Where(link => valueByNode.ContainsKey(link.From) && valueByNode.ContainsKey(link.To))
@@ -69,7 +70,7 @@ internal static class GraphChart
         var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}<br>" : "";
         return chart.WithAnnotation(new
         {
-            text = $"{caption}Arrows are links; areas show the numbers.",
+            text = $"{caption}Arrows are links, and areas show {WebUtility.HtmlEncode(valuesName)}.",
             x = 0,
             yref = "paper",
             y = 0,
