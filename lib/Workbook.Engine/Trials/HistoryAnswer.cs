@@ -55,9 +55,8 @@ public sealed record HistoryAnswer : IDisplay
     public MimeBundle ToMimeBundle()
     {
         if (Picture is null) return MimeBundle.Text(ToString());
+        if (Picture is TrialVerdict { Verdict: Verdict.No } trial) return trial.ToMimeBundle();
 
-        // A yes needs the counts of calls as its evidence, but a no has its counterexample.
-        if (Picture is TrialVerdict { Verdict: Verdict.No } trial) return trial.ToBriefMimeBundle();
         var captions = Notes.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(MimeBundle.RenderCaption);
         return new(Picture.ToMimeBundle().Html + string.Concat(captions), ToString());
     }

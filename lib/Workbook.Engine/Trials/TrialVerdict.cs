@@ -94,10 +94,10 @@ public sealed class TrialVerdict : IDisplay
     }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => new(RenderHtml($"{Evidence}"), ToString());
-
-    /// <summary>The headline and its reason, without the counts of calls.</summary>
-    internal MimeBundle ToBriefMimeBundle() => new(RenderHtml(evidence: ""), $"{Headline}.\n{Reason}");
+    public MimeBundle ToMimeBundle() => Verdict == Verdict.No
+        // A yes needs the counts of calls as its evidence, but a no has its counterexample.
+        ? new(RenderHtml(evidence: ""), $"{Headline}.\n{Reason}")
+        : new(RenderHtml($"{Evidence}"), ToString());
 
     private string RenderHtml(string evidence)
     {

@@ -50,6 +50,16 @@ public sealed class RecordingTests
     }
 
     [Fact]
+    public void A_no_shows_its_counterexample_without_counts()
+    {
+        var verdict = Parse(Written + Read + "fault 40-50 s down\ncall c1 60-61 ok read x").JudgeLinearizable();
+        var shown = verdict.ToMimeBundle();
+
+        Assert.Equal(Verdict.No, verdict.Verdict);
+        Assert.DoesNotContain($"{verdict.Evidence.Faults[0]}", shown.Html + shown.Plain);
+    }
+
+    [Fact]
     public void Servers_and_links_are_neither_drawn_nor_counted_as_clients()
     {
         var recording = Parse(Written + Read + "fault 5- \"r1 → r2\" cut\nfault 10-20 r1 down");
