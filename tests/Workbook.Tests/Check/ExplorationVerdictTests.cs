@@ -48,7 +48,7 @@ public sealed class ExplorationVerdictTests
 
     [Theory]
     [InlineData("c1: |-Wx1-| |-Rx1-|", Verdict.Yes, "2 answered operations")]
-    [InlineData("c1: |-Wx1-| |-Rxnil-|", Verdict.No, "c1's empty read")]
+    [InlineData("c1: |-Wx1-| |-Rxnil-|", Verdict.No, "c1 began a read")]
     [InlineData("c1: |-Wx1-| |-Wx2-|", Verdict.Unknown, "Let a client read.")]
     [InlineData("c1: |-Wx1-| |-Rynil-|", Verdict.Unknown, "Check the keys")]
     [InlineData(null, Verdict.Unknown, "No operation was answered")]

@@ -147,7 +147,7 @@ public sealed record Linearizability : IDisplay
     {
         if (Verdict != Verdict.No) return null;
         if (StoreExplanation.CanExplain(this)) return StoreExplanation.CreateViolation(this);
-        return new(Property.Linearizability, Reason);
+        return RegisterExplanation.CreateViolation(this) ?? new(Property.Linearizability, Reason);
     }
 
     /// <summary>

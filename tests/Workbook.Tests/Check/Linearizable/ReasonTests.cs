@@ -97,4 +97,19 @@ public sealed class ReasonTests
         Assert.Equal(Verdict.No, found.Verdict);
         Assert.Equal(reason, found.Reason);
     }
+
+    [Theory]
+    [InlineData("Alice 1-2 write x 1; Alice 3-4 write x 2; Bob 5-6 read x = 1", "Bob read 1 after Alice had written 2")]
+    [InlineData("Alice 1-2 write x 1; Alice 3-4 read x", "Alice found x empty after writing 1")]
+    [InlineData("Alice 1-2 write x 1; Alice 3-4 write x 2; Bob 5-6 read x = 1; Bob 7-8 write y 1",
+        "Bob read 1 from x after Alice had written 2")]
+    [InlineData("Alice 1-2 write x 1; Alice 3-9 write x 2; Bob 4-5 read x = 2; Carol 6-7 read x = 1",
+        "Carol read 1 after Bob had read 2")]
+    [InlineData("Alice 1-9 write x 1; Bob 4-5 read x = 1; Bob 6-7 read x", "Bob found x empty after reading 1")]
+    // Either write may be the newer one, so neither read is stale for certain.
+    [InlineData("Alice 1-2 write x 1; Bob 1-2 write x 2; Carol 3-4 read x = 2; Dan 3-4 read x = 1", null)]
+    [InlineData("Alice 1-2 read x = 1; Bob 3-4 write x 1", null)]
+    public void A_headline_names_a_read_only_if_it_is_stale(string history, string? headline) => Assert.Equal(
+        headline ?? Workbook.Sim.Property.Linearizability.Headline,
+        Sketch.History(history).IsLinearizable(Model.Register).ToViolation()!.Headline);
 }
