@@ -83,7 +83,7 @@ internal sealed record Divergence(TraceRecord Record, string SentenceWithRule)
             var step = withoutRule[index];
             var delay = withRule[index].Record.Time - step.Record.Time;
             if (step.IsAction && delay >= MinNoticeableDelay)
-                return new(step.Record, $"With the rule, this happens {Words.Time(delay)} later.");
+                return new(step.Record, $"With the rule, this happens {Words.RoundTime(delay)} later.");
         }
 
         return null;

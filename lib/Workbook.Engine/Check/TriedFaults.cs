@@ -20,10 +20,7 @@ internal sealed class TriedFaults
 
         var longestByEffect = new Dictionary<FaultEffect, TimeSpan>(first._longestByEffect);
         foreach (var (effect, length) in second._longestByEffect)
-        {
-            if (length >= longestByEffect.GetValueOrDefault(effect)) longestByEffect[effect] = length;
-        }
-
+            FaultMeter.KeepLongest(longestByEffect, effect, length);
         return new(longestByEffect);
     }
 
@@ -31,14 +28,20 @@ internal sealed class TriedFaults
     /// <c>The runs tried crashes (up to 2 s) and duplicate messages.</c> Each kind has its own
     /// length, because a long crash proves nothing about a long partition.
     /// </summary>
-    public override string ToString() =>
-        $"The runs tried {Words.List(_longestByEffect.Keys.Order().Select(Describe))}.";
+    public override string ToString()
+    {
+        // Words.List would leave out the last kinds of a long list.
+        var kinds = _longestByEffect.Keys.Order().Select(Describe).ToList();
+        var list = kinds.Count == 1 ? kinds[0] : $"{string.Join(", ", kinds.SkipLast(1))} and {kinds[^1]}";
+        return $"The runs tried {list}.";
+    }
 
     private string Describe(FaultEffect effect)
     {
         var name = effect switch
         {
             FaultEffect.Crash => "crashes",
+            FaultEffect.CrashWithoutRestart => "crashes without a restart",
             FaultEffect.Pause => "pauses",
             FaultEffect.Cut => "cut links",
             FaultEffect.Delay => "delays",
@@ -48,6 +51,6 @@ internal sealed class TriedFaults
             _ => "disk faults",
         };
         var longest = _longestByEffect[effect];
-        return longest == TimeSpan.Zero ? name : $"{name} (up to {Words.Time(longest)})";
+        return longest == TimeSpan.Zero ? name : $"{name} (up to {Words.RoundTimeUp(longest)})";
     }
 }

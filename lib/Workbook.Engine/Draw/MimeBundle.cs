@@ -66,7 +66,8 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
     /// <summary>A sentence under a picture, as HTML.</summary>
     internal static string RenderCaption(string note) => note.Length == 0
         ? ""
-        : $"\n<p class=\"wb-note\" style=\"margin:4px 12px\">{WebUtility.HtmlEncode(Svg.ToPrintable(note))}</p>";
+        : "\n<p class=\"wb-note\" style=\"margin:4px 12px\">"
+            + $"{WebUtility.HtmlEncode(Words.AttachUnits(Svg.ToPrintable(note)))}</p>";
 
     /// <summary>
     /// Marks HTML that few readers see. A page may keep it in a file until it is shown.

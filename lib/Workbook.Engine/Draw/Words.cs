@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Workbook.Draw;
 
@@ -7,7 +8,7 @@ namespace Workbook.Draw;
 /// Formats numbers, times and lists for notes, labels and errors. The texts are English and ignore
 /// the current culture, so a trace is the same on every machine.
 /// </summary>
-public static class Words
+public static partial class Words
 {
     /// <summary>
     /// Four significant digits, thousands set apart by commas: <c>12,900</c>, <c>0.0123</c>,
@@ -44,6 +45,36 @@ public static class Words
         < 2 * TimeSpan.SecondsPerDay => $"{Number(Math.Round(time.TotalHours, 1))} hours",
         _ => $"{Number(Math.Round(time.TotalDays, 1))} days",
     };
+
+    /// <summary>
+    /// A time with two significant digits, for a sentence: <c>18 s</c>, not <c>18.21 s</c>.
+    /// </summary>
+    public static string RoundTime(TimeSpan time) => RoundTime(time, MidpointRounding.AwayFromZero);
+
+    /// <summary>The same for a bound, as in <c>up to 19 s</c>, which must stay true.</summary>
+    internal static string RoundTimeUp(TimeSpan time) => RoundTime(time, MidpointRounding.ToPositiveInfinity);
+
+    private static string RoundTime(TimeSpan time, MidpointRounding direction)
+    {
+        // These are the finest steps that Time can show.
+        var step = time.TotalHours switch
+        {
+            < 2 => 1m,
+            < 2 * TimeSpan.HoursPerDay => TimeSpan.TicksPerHour / 10m,
+            _ => TimeSpan.TicksPerDay / 10m,
+        };
+        while (time.Ticks / step >= 100) step *= 10;
+        var ticks = Math.Round(time.Ticks / step, direction) * step;
+        return Time(TimeSpan.FromTicks((long)Math.Min(ticks, long.MaxValue)));
+    }
+
+    /// <summary>
+    /// Joins each time in a text to its unit, so that no line of a page breaks between them.
+    /// </summary>
+    public static string AttachUnits(string text) => SpaceBeforeUnitPattern().Replace(text, "\u00A0");
+
+    [GeneratedRegex(@"(?<=\d) (?=(µs|ms|s|hours|days)\b)")]
+    private static partial Regex SpaceBeforeUnitPattern();
 
     /// <summary>
     /// <c>a, b and c</c>. With more than seven items, it names six and counts the rest.

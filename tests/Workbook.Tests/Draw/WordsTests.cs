@@ -26,6 +26,24 @@ public sealed class WordsTests
         Assert.Equal(text, Words.Time(TimeSpan.FromSeconds(seconds)));
 
     [Theory]
+    [InlineData(0, "0 s", "0 s")]
+    [InlineData(0.03, "30 ms", "30 ms")]
+    [InlineData(0.9912, "990 ms", "1 s")]
+    [InlineData(7.979, "8 s", "8 s")]
+    [InlineData(18.21, "18 s", "19 s")]
+    [InlineData(7_300, "2 hours", "2.1 hours")]
+    public void A_round_time_has_two_digits_and_a_bound_is_never_too_low(double seconds, string near, string bound)
+    {
+        var time = TimeSpan.FromSeconds(seconds);
+
+        Assert.Equal((near, bound), (Words.RoundTime(time), Words.RoundTimeUp(time)));
+    }
+
+    [Fact]
+    public void Only_a_unit_is_attached_to_its_number() =>
+        Assert.Equal("In term 2 s1 waits 3\u00A0s.", Words.AttachUnits("In term 2 s1 waits 3 s."));
+
+    [Theory]
     [InlineData("w2", "w10")]
     [InlineData("w2", "w02b")]
     [InlineData("a", "b")]

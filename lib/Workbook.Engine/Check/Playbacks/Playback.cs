@@ -136,7 +136,7 @@ public sealed class Playback
                 TraceKind.Sent when _heldMessageIds.Contains(record.MessageId) =>
                     $"the network holds back {record.Node}'s {messageType}",
                 TraceKind.Sent when _log.IsLate(record.MessageId) => $"{record.Node}'s {messageType} to {record.Peer} "
-                    + $"is delayed by {Words.Time(_log.Messages[record.MessageId].Lateness)}",
+                    + $"is delayed by {Words.RoundTime(_log.Messages[record.MessageId].Lateness)}",
                 _ => null,
             };
             if (clause is not null) yield return (record, clause);

@@ -46,9 +46,9 @@ internal static class StuckPicture
         var to = arrows.Select(arrow => arrow.Ended ?? arrow.Sent).Append(lastStart).Max();
 
         List<string> omissions = [];
-        if (from > TimeSpan.Zero) omissions.Add($"the first {Words.Time(from)}");
+        if (from > TimeSpan.Zero) omissions.Add($"the first {Words.RoundTime(from)}");
         if (repeatCount > 0) omissions.Add(Words.Count(repeatCount, "repeated message"));
-        if (lastStart < startTimes[^1]) omissions.Add($"the messages sent after {Words.Time(lastStart)}");
+        if (lastStart < startTimes[^1]) omissions.Add($"the messages sent after {Words.RoundTimeUp(lastStart)}");
 
         var picture = new SpaceTimeDiagram(diagram.Title, diagram.Nodes, arrows, diagram.StateSpans, marks)
         {

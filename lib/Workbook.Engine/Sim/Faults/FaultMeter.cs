@@ -4,6 +4,7 @@ namespace Workbook.Sim;
 internal enum FaultEffect
 {
     Crash,
+    CrashWithoutRestart,
     Pause,
     Cut,
     Delay,
@@ -24,15 +25,26 @@ internal sealed class FaultMeter(Simulation run)
     /// </summary>
     public Dictionary<FaultEffect, TimeSpan> Read()
     {
-        foreach (var (fault, start) in _startByOpenFault) Add(fault.Effect, run.Now - start);
-        foreach (var held in run.Network.Held) Add(FaultEffect.Delay, run.Now - held.Since);
-        return new(_longestByEffect);
+        var longestByEffect = new Dictionary<FaultEffect, TimeSpan>(_longestByEffect);
+        foreach (var ((effect, _), start) in _startByOpenFault)
+        {
+            // While a planned fault lasts, the node may yet restart.
+            var isDownForGood = effect == FaultEffect.Crash && run.Now >= run.FaultsEnd;
+            if (isDownForGood) KeepLongest(longestByEffect, FaultEffect.CrashWithoutRestart, TimeSpan.Zero);
+            else KeepLongest(longestByEffect, effect, run.Now - start);
+        }
+
+        foreach (var held in run.Network.Held) KeepLongest(longestByEffect, FaultEffect.Delay, run.Now - held.Since);
+        return longestByEffect;
     }
 
-    public void Add(FaultEffect effect, TimeSpan length = default)
+    public static void KeepLongest(
+        Dictionary<FaultEffect, TimeSpan> longestByEffect, FaultEffect effect, TimeSpan length)
     {
-        if (length >= _longestByEffect.GetValueOrDefault(effect)) _longestByEffect[effect] = length;
+        if (length >= longestByEffect.GetValueOrDefault(effect)) longestByEffect[effect] = length;
     }
+
+    public void Add(FaultEffect effect, TimeSpan length = default) => KeepLongest(_longestByEffect, effect, length);
 
     public void Begin(FaultEffect effect, object target) => _startByOpenFault.TryAdd((effect, target), run.Now);
 

@@ -69,7 +69,7 @@ internal sealed class CommitProgress(CommitHarness harness)
         ReportViolation(
             "Deadlock",
             "Two transactions wait for each other",
-            $"neither {first.Name} nor {second.Name} has had an answer for {Words.Time(waitingTime)}.",
+            $"neither {first.Name} nor {second.Name} has had an answer for {Words.RoundTime(waitingTime)}.",
             [.. lockGrants.Select(CaptionOf), DescribeWait(first), DescribeWait(second)],
             context: lockGrants.Select(grant => grant.Request).OfType<Packet>());
     }

@@ -94,7 +94,7 @@ public abstract class GroupHarness : Harness
         }
 
         foreach (var server in ConnectedServers) NoteAnswer(server, "still does not lead");
-        Fail(RaftFailures.NoLeader, $"the test waited {Words.Time(Run.Now - since)} and found no leader, "
+        Fail(RaftFailures.NoLeader, $"the test waited {Words.RoundTime(Run.Now - since)} and found no leader, "
             + $"although {JoinNames(ConnectedServers)} are connected ({DescribeTerms()}).");
         return default;
     }

@@ -90,7 +90,7 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
 
         // A message takes about 1 ms, so a report of this age has surely reached the coordinator.
         var hasReportArrived = earlier.ReportedAt < Run.Now - 20.Milliseconds();
-        var interval = Words.Time(Run.Now - earlier.StartedAt);
+        var interval = Words.RoundTime(Run.Now - earlier.StartedAt);
         AddSuspicion([JobFailures.TooManyMaps],
             $"{worker} maps {file}, only {interval} after {earlier.Worker} began to",
             hasReportArrived ? "RememberDoneTasks" : "WaitBeforeReissue");

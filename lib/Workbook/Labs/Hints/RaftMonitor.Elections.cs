@@ -32,7 +32,7 @@ internal sealed partial class RaftMonitor
         var quietTime = Run.Now - connectedServers.Max(server => server.Campaign?.At ?? default);
         if (quietTime > MaxQuietTime && !connectedServers.Exists(HasRecentLeader))
             AddSuspicion([kind],
-                $"nobody leads, and no connected server has started an election for {Words.Time(quietTime)}",
+                $"nobody leads, and no connected server has started an election for {Words.RoundTime(quietTime)}",
                 "KeepTimerRunning");
 
         bool HasRecentLeader(Server server) =>
@@ -94,13 +94,14 @@ internal sealed partial class RaftMonitor
         if (silence < HeartbeatInterval)
         {
             AddSuspicion(kinds,
-                $"{server} starts an election only {Words.Time(silence)} after it has heard from its leader",
+                $"{server} starts an election only {Words.RoundTime(silence)} after it has heard from its leader",
                 "HeartbeatsResetTimer");
         }
         else if (silence > 2 * HeartbeatInterval && IsLeaderSilentSince(contact, server.Id))
         {
             AddSuspicion(kinds,
-                $"{server} starts an election, because {contact.Leader} has sent it nothing for {Words.Time(silence)}",
+                $"{server} starts an election, because {contact.Leader} has sent it nothing "
+                    + $"for {Words.RoundTime(silence)}",
                 "SendHeartbeats");
         }
     }

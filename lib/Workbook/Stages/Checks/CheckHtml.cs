@@ -19,7 +19,7 @@ internal static class CheckHtml
         var hasStage = stageHtml != "";
 
         // A stage needs the room for its captions, so the small print follows it.
-        var smallPrint = WebUtility.HtmlEncode(hasStage ? detail : $"{explanation} {detail}".TrimStart());
+        var smallPrint = WriteText(hasStage ? detail : $"{explanation} {detail}".TrimStart());
         var smallPrintInVerdict = hasStage ? "" : $"\n<small>{smallPrint}</small>";
         var smallPrintBelowStage = hasStage ? $"<p class=\"wb-small-print\">{smallPrint}</p>" : "";
 
@@ -39,7 +39,7 @@ internal static class CheckHtml
               data-schedule="{WebUtility.HtmlEncode(schedule)}">
             <div class="wb-result">
             <div class="wb-verdict" data-kind="{kind}"><b>{Words.Capitalize(kind)}</b>
-            <span><strong>{WebUtility.HtmlEncode(headline)}</strong>{smallPrintInVerdict}</span></div>
+            <span><strong>{WriteText(headline)}</strong>{smallPrintInVerdict}</span></div>
             <style>{Style}</style>
             {stageHtml}
             </div>
@@ -48,4 +48,6 @@ internal static class CheckHtml
             </div>
             """;
     }
+
+    private static string WriteText(string text) => WebUtility.HtmlEncode(Words.AttachUnits(text));
 }

@@ -84,6 +84,23 @@ public sealed class CheckStageTests
     public void A_pass_does_not_claim_a_slow_disk_that_nobody_waits_for() =>
         Assert.DoesNotContain("disk", Check(Losses with { Kinds = FaultKinds.SlowDisks }).Play().ToString());
 
+    [Theory]
+    [InlineData(false, "The runs tried crashes without a restart.")]
+    [InlineData(true, "The runs tried crashes (up to 1.3 s).")]
+    public void A_crash_has_a_length_only_if_a_restart_is_planned(bool isRestartPlanned, string reach)
+    {
+        var check = Explore.Runs(1, run =>
+        {
+            run.Add("s1", () => new Keeper());
+            run.Add("Alice", () => new Asker());
+            run.Always("nothing", () => true);
+            if (isRestartPlanned) run.Plan(new RestartFault(5.Seconds(), "s1"));
+            run.Crash("s1").RunFor(1_201.Milliseconds());
+        });
+
+        Assert.Equal(reach, $"{check.Coverage.Faults}");
+    }
+
     [Fact]
     public void A_pass_names_the_faults_that_happened_and_how_long_they_really_lasted()
     {
@@ -99,7 +116,7 @@ public sealed class CheckStageTests
         });
 
         Assert.Equal($"Nothing went wrong in 2 runs.\n{reach}", check.Play().ToString());
-        Assert.Contains(reach, check.Play().ToMimeBundle().Html);
+        Assert.Contains(reach.Replace("0 ms", "0&#160;ms"), check.Play().ToMimeBundle().Html);
         Assert.Contains("survived", Record(check, "").Ending.Headline);
         Assert.DoesNotContain("survived", Record(Check(Losses), "").Ending.Headline);
     }
