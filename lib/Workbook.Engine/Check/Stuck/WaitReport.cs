@@ -20,13 +20,11 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     public List<string> ListSentences()
     {
         List<string> sentences = [.. DescribeAnswersBySend().Take(1)];
-        sentences.AddRange(DescribeRepeats(ListComplaints(), ", but that does not help.").Take(1));
+        sentences.AddRange(DescribeComplaints().Take(1));
         sentences.AddRange(DescribeNodes(node => !node.IsUp, "down"));
         sentences.AddRange(DescribeNodes(node => node.IsPaused, "paused"));
         sentences.AddRange(DescribeCalls());
-
-        var requests = _traffic.Where(record => record.Kind == TraceKind.Sent && !IsReply(record));
-        sentences.AddRange(DescribeRepeats(requests, ".").Take(MaxSentencesPerKind));
+        sentences.AddRange(DescribeRepeats().Take(MaxSentencesPerKind));
         sentences.AddRange(DescribeLosses().Take(MaxSentencesPerKind));
         sentences.AddRange(DescribeSilence());
         return sentences;
@@ -55,25 +53,35 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     }
 
     /// <summary>
-    /// The plain messages that a node sends to a caller whom it leaves without a reply. They often
-    /// say why it can't go on.
+    /// Finds the plain messages that a caller keeps getting from nodes that owe it a reply. They
+    /// often say why those can't go on, so the sentence is about the caller.
     /// </summary>
-    private List<TraceRecord> ListComplaints()
+    private IEnumerable<string> DescribeComplaints()
     {
         var repliedCalls = FindRepliedCalls();
         var owedReplies = ListTraffic(TraceKind.Delivered, DeliveryKind.Request)
             .Where(request => !repliedCalls.Contains(IdentifyCall(request)) && IsRecent(request))
             .Select(request => (request.Node, request.Peer))
             .ToHashSet();
-        return ListTraffic(TraceKind.Sent, DeliveryKind.Message)
-            .FindAll(send => owedReplies.Contains((send.Node, send.Peer)));
+        var complaints = ListTraffic(TraceKind.Delivered, DeliveryKind.Message)
+            .Where(arrival => owedReplies.Contains((arrival.Peer, arrival.Node)));
+        foreach (var repeats in complaints.GroupBy(arrival => (Caller: arrival.Node, Type: arrival.Message!.GetType())))
+        {
+            var senders = repeats.Where(IsRecent).Select(arrival => arrival.Peer).Distinct().ToList();
+            if (senders.Count == 0 || repeats.Count() < MinRepeats) continue;
+
+            _explainedMessages.UnionWith(senders.Select(sender => (sender, repeats.Key.Type)));
+            var names = Words.List(senders.Select(sender => sender.Name).Order(StringComparer.Ordinal));
+            yield return $"{repeats.Key.Caller} keeps getting {QuoteRepeats(repeats)} from {names}, "
+                + "but that does not help.";
+        }
     }
 
     private HashSet<(NodeId Caller, long Number)> FindRepliedCalls() =>
         [.. ListTraffic(TraceKind.Sent, DeliveryKind.Reply).Select(IdentifyCall)];
 
     private List<TraceRecord> ListTraffic(TraceKind step, DeliveryKind role) =>
-        _traffic.FindAll(record => record.Kind == step && log.Messages[record.MessageId].Kind == role);
+        _traffic.FindAll(record => record.Kind == step && KindOf(record) == role);
 
     private List<string> DescribeNodes(Func<Node, bool> isInState, string state)
     {
@@ -145,11 +153,31 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
         if (end.Kind == TraceKind.Dropped) return $"the {noun} {DescribeDrop(end)}";
         if (IsReply(end)) return call.IsOver ? "the reply came too late" : null;
         if (exchange.Exists(IsReply)) return $"{end.Node} received the request, but did not answer again";
+        return $"{end.Node} received the request{ExplainMissingReply(end)}";
+    }
 
-        var hasCrashed = run.Trace.Since(end.Index)
-            .Any(record => record.Node == end.Node && record.Event is NodeCrashed or NodeHalted);
-        var outcome = hasCrashed ? "crashed before it answered" : "never answered";
-        return $"{end.Node} received the request, but {outcome}";
+    /// <summary>Says what a node did instead of replying, because it may not be to blame.</summary>
+    private string ExplainMissingReply(TraceRecord arrival)
+    {
+        var laterRecords = run.Trace.Since(arrival.Index).Where(record => record.Node == arrival.Node).ToList();
+        if (laterRecords.Exists(record => record.Event is NodeCrashed or NodeHalted))
+            return ", but crashed before it answered";
+
+        var laterSends = laterRecords.FindAll(record => record.Kind == TraceKind.Sent);
+        var plainSend = laterSends.Find(send => send.Peer == arrival.Peer && KindOf(send) == DeliveryKind.Message);
+        if (plainSend.Message is { } message) return $", and then sent {message.GetType().Name}, but no reply";
+
+        var ownCalls = laterSends.Where(send => KindOf(send) == DeliveryKind.Request).Select(IdentifyCall).ToHashSet();
+        var awaitedNodes = log.Calls
+            .Where(call => !call.Pending.IsOver && call.Pending.Attempts?.Quorum is not { IsCompleted: true })
+            .Where(call => !call.Host.IsOver && ownCalls.Contains((call.Host.Self, call.Pending.NumberOnLink)))
+            .Select(call => $"{call.Pending.To}").Distinct().ToList();
+        if (awaitedNodes.Count > 0) return $", and is itself waiting for {Words.List(awaitedNodes)}";
+
+        // A node that has lost its memory may have nothing to answer.
+        var hasRestarted = run.Trace.Records
+            .Any(record => record.Node == arrival.Node && record.Event is NodeRestarted);
+        return hasRestarted ? " after a restart, and did not answer" : ", but never answered";
     }
 
     private static string DescribeDrop(TraceRecord drop) => drop.Text switch
@@ -160,8 +188,9 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     };
 
     /// <summary>A node that polls has no open call, but it waits all the same.</summary>
-    private IEnumerable<string> DescribeRepeats(IEnumerable<TraceRecord> requests, string endingWithoutReply)
+    private IEnumerable<string> DescribeRepeats()
     {
+        var requests = _traffic.Where(record => record.Kind == TraceKind.Sent && !IsReply(record));
         var replies = ListTraffic(TraceKind.Sent, DeliveryKind.Reply);
         foreach (var repeats in requests.GroupBy(record => (record.Node, record.Message!.GetType())))
         {
@@ -171,14 +200,10 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
             if (!isNew) continue;
 
             var receivers = Words.List(recentSends.Select(record => record.Peer.Name).Distinct());
-            var request = recentSends[^1].Message!;
-            var isUnchanged = repeats.TakeLast(MinRepeats).All(record => Quote(record.Message!) == Quote(request));
-            var label = isUnchanged ? Quote(request) : request.GetType().Name;
-
             var calls = recentSends.Select(IdentifyCall).ToHashSet();
             var lastReply = replies.FindLast(record => calls.Contains(IdentifyCall(record))).Message;
-            var ending = lastReply is null ? endingWithoutReply : $", and the last answer is {Quote(lastReply)}.";
-            yield return $"{repeats.Key.Node} keeps sending {label} to {receivers}{ending}";
+            var ending = lastReply is null ? "." : $", and the last answer is {Quote(lastReply)}.";
+            yield return $"{repeats.Key.Node} keeps sending {QuoteRepeats(repeats)} to {receivers}{ending}";
         }
     }
 
@@ -187,7 +212,7 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     {
         var messageEnds = _traffic
             .Where(record => record.Kind != TraceKind.Sent)
-            .Where(record => log.Messages[record.MessageId].Kind == DeliveryKind.Message)
+            .Where(record => KindOf(record) == DeliveryKind.Message)
             .Where(record => !_explainedMessages.Contains((record.Peer, record.Message!.GetType())));
         foreach (var copies in messageEnds.GroupBy(record => (record.Node, record.Peer, $"{record.Message}")))
         {
@@ -201,7 +226,8 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     {
         var lastSend = _traffic.FindLast(record => record.Kind == TraceKind.Sent);
         if (lastSend.Message is null) return ["No process sends a message."];
-        return IsRecent(lastSend) ? [] : [$"No process sends a message after {Words.Time(lastSend.Time.SinceStart)}."];
+        if (IsRecent(lastSend)) return [];
+        return [$"No process sends a message after {Words.RoundTimeUp(lastSend.Time.SinceStart)}."];
     }
 
     /// <summary>
@@ -215,7 +241,17 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
         return timeSinceFaults > timeUntilEnd;
     }
 
-    private bool IsReply(TraceRecord record) => log.Messages[record.MessageId].Kind == DeliveryKind.Reply;
+    private DeliveryKind KindOf(TraceRecord record) => log.Messages[record.MessageId].Kind;
+
+    private bool IsReply(TraceRecord record) => KindOf(record) == DeliveryKind.Reply;
+
+    /// <summary>The whole message if its last copies are alike, or else its type.</summary>
+    private static string QuoteRepeats(IEnumerable<TraceRecord> repeats)
+    {
+        var lastCopies = repeats.TakeLast(MinRepeats).Select(record => record.Message!).ToList();
+        var isUnchanged = lastCopies.DistinctBy(Quote).Count() == 1;
+        return isUnchanged ? Quote(lastCopies[0]) : lastCopies[0].GetType().Name;
+    }
 
     private static string Quote(Message message) => Words.Cut(message.ToString(), MaxLabelLength);
 }
