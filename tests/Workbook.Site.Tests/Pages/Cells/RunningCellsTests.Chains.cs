@@ -30,7 +30,7 @@ public sealed partial class RunningCellsTests
     {
         await using var open = await OpenAsync("05-raft.html");
         var declaring = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
-        var below = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
+        var below = await CellOnPage.FindAsync(open.Page, "SetTitle(\"The first election\")");
         var inLaterSection = await CellOnPage.FindAsync(open.Page, "cluster.Start(\"x=1\")");
 
         await declaring.ChangeAsync("servers: 5", "servers: 3");

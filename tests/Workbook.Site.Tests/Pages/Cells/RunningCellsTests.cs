@@ -139,7 +139,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         await server.StartAsync(null, TestContext.Current.CancellationToken);
         await using var open = await chromium.OpenServedAsync(new Uri(server.Address, "05-raft.html"));
         var endless = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
-        var wrong = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
+        var wrong = await CellOnPage.FindAsync(open.Page, "SetTitle(\"The first election\")");
 
         await endless.WriteAsync("Console.WriteLine(\"begun\");\nwhile (true) { }");
         await endless.Run.ClickAsync();

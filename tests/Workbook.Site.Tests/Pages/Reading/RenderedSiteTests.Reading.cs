@@ -43,7 +43,7 @@ public sealed partial class RenderedSiteTests
     {
         await using var open = await VisitAsync("05-raft.html");
         await open.Page.EmulateMediaAsync(new() { Media = media });
-        var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
+        var cell = await CellOnPage.FindAsync(open.Page, "SetTitle(\"The first election\")");
 
         var (picture, code) = ((await cell.Output.BoundingBoxAsync())!, (await cell.Code.BoundingBoxAsync())!);
 
