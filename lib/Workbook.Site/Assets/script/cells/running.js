@@ -32,7 +32,7 @@ export const cellRuns = (function running() {
   updateResults();
   for (const name of ["workbook:edited", "workbook:switched"]) {
     addEventListener(name, ({ target }) => {
-      currentChain++;
+      endChain();
       keepRunBarStill(/** @type {PageElement} */ (target), updateResults);
     });
   }
@@ -190,6 +190,16 @@ export const cellRuns = (function running() {
     }
   }
 
+  // The running cell goes on alone, so the button that began its chain can start a new run.
+  function endChain() {
+    currentChain++;
+    if (!runningState?.first) return;
+    labelRunButton(runningState, "Run");
+    runningState.first = runningState;
+    labelRunButton(runningState, "Stop");
+    chainNote.remove();
+  }
+
   // Stored code may come from a stranger's file. It waits until the reader has edited or run it.
   /** @param {PageElement} cell */
   function hasUnapprovedCode(cell) {
@@ -211,7 +221,7 @@ export const cellRuns = (function running() {
   // `first` has begun the chain that starts this run; without it, the reader does.
   /** @type {(barState: BarState, textOf?: TextOf, first?: BarState) => Promise<boolean | undefined>} */
   async function beginRun(barState, textOf = () => null, first = undefined) {
-    if (!first) currentChain++;
+    if (!first) endChain();
     if (runningState?.first) await waitForChainsCell(barState);
     if (runningState) stopRun("Stopped.");
     const { cell, runButton, status } = barState;
