@@ -1,7 +1,7 @@
 import { h, patch, tag } from "./markup.js";
 /** @import { Stage } from "./stage.js" */
 
-const minShareInSight = 0.8;
+const minShareInSight = 0.5;
 
 // The sentences of a check's run so far, as a list. It shares a box of a fixed size with the stage's
 // other words, so that it moves nothing when it grows.
@@ -51,5 +51,6 @@ export class Captions {
       return h("li", { class: isMarked ? "sg-difference" : null }, text, " ", mark);
     }));
     box.scrollTop = box.scrollHeight;
+    box.classList.toggle("sg-overflowing", box.scrollTop > 0);
   }
 }

@@ -20,11 +20,17 @@ public sealed partial class RunningCellsTests
         await Expect(open.Page.Locator(FailedCheck)).ToHaveCountAsync(1);
         var (offCaptions, offMark) = await PlayToEndAsync();
 
+        Assert.Equal(FindFirstDifference(onCaptions, offCaptions), onMark);
+        Assert.Equal(FindFirstDifference(offCaptions, onCaptions), offMark);
+        Assert.NotEqual((-1, -1), (onMark, offMark));
+
         // If one run only ends earlier, the other alone has a caption to mark.
-        var commonCount = onCaptions.Zip(offCaptions).TakeWhile(pair => pair.First == pair.Second).Count();
-        Assert.Equal(commonCount < onCaptions.Length ? commonCount : -1, onMark);
-        Assert.Equal(commonCount < offCaptions.Length ? commonCount : -1, offMark);
-        Assert.NotEqual(onCaptions, offCaptions);
+        static int FindFirstDifference(string[] captions, string[] otherCaptions)
+        {
+            var commonLength = string.Join(' ', captions).AsSpan().CommonPrefixLength(string.Join(' ', otherCaptions));
+            return Enumerable.Range(0, captions.Length)
+                .FirstOrDefault(index => string.Join(' ', captions[..(index + 1)]).Length > commonLength, -1);
+        }
 
         async Task<(string[] Captions, int Mark)> PlayToEndAsync()
         {

@@ -1,6 +1,6 @@
 import { downloadNotices } from "../loading/download-views.js";
 import { downloads } from "../loading/downloads.js";
-import { element, isRendered, writeText } from "../element.js";
+import { element, writeText } from "../element.js";
 import { liveChecks } from "./live-checks.js";
 import { keyLine, switchKeyLine } from "./protocol-text.js";
 /** @import { OnProgress, ProtocolRecording } from "../types.js" */
@@ -20,8 +20,10 @@ function listCaptions(html) {
 /** @type {(html: string, otherHtml: string) => string} */
 function markFirstDifference(html, otherHtml) {
   if (!otherHtml) return html;
-  const otherCaptions = listCaptions(otherHtml);
-  const index = listCaptions(html).findIndex((caption, place) => caption !== otherCaptions[place]);
+  // Events of one moment share a caption, and the other run may group them differently.
+  const otherStory = listCaptions(otherHtml).join(" ");
+  const captions = listCaptions(html);
+  const index = captions.findIndex((_, place) => !otherStory.startsWith(captions.slice(0, place + 1).join(" ")));
   return html.replace('<div class="wb-stage"', `$& data-first-difference="${index}"`);
 }
 
@@ -54,7 +56,6 @@ export class ProtocolBand {
       this.revealKeyLine();
       this.showTab(true);
       this.revealResult();
-      this.revealCaptions();
     };
     this.showTab(false);
 
@@ -98,15 +99,6 @@ export class ProtocolBand {
     const hiddenHeight = barHeight - this.check.getBoundingClientRect().top;
     if (isSticky && hiddenHeight > 0) scrollBy({ top: -hiddenHeight, behavior: "instant" });
     if (!isSticky && this.root.getBoundingClientRect().top < 0) this.root.scrollIntoView();
-  }
-
-  // On a phone, a run's captions may lie below the window, and the run waits for them.
-  revealCaptions() {
-    const stageRoot = this.check.querySelector(".wb-stage:has(.sg-talk)");
-    if (!stageRoot || !isRendered(this.tabs[0])) return;
-    // The picture may have been hidden until now.
-    Reflect.get(stageRoot, "stage").picture.measure();
-    stageRoot.querySelector(".sg-talk").scrollIntoView({ block: "nearest" });
   }
 
   // On a phone and on the first page, the code scrolls by itself. It moves only if the line is not
