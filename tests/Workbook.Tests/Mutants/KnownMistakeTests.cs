@@ -67,8 +67,10 @@ public sealed class KnownMistakeTests
             "Gfs/GfsMaster.cs",
             "isQuiet = await TryStopMutations(file)",
             "isQuiet = await TryStopMutations(file with { Chunks = [.. file.Chunks.TakeLast(1)] })"),
-        ["A deleted GFS file does not count as a user of its chunks"] =
-            ("Gfs/MasterLog.cs", "_files.Values.Sum(", "_files.Values.Where(file => file.DeletedAt is null).Sum("),
+        ["A deleted GFS file does not count as a user of its chunks"] = (
+            "Gfs/MasterLog.cs",
+            "_referenceCounts.GetValueOrDefault(handle)",
+            "_files.Values.Where(file => file.DeletedAt is null).Sum(file => file.Chunks.Count(id => id == handle))"),
         ["The end of a session overlooks a pending ephemeral znode"] =
             ("ZooKeeper/ZooKeeperServer.Leader.cs", "Rules.CheckAgainstPending ?", "request is not CloseSession ?"),
         ["A Frangipani move keeps the file that it should replace"] =
