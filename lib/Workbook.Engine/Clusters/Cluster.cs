@@ -195,6 +195,15 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <inheritdoc cref="Simulation.Restart"/>
     public TSelf Restart(NodeId node) => ReturnSelf(BootedRun.Restart(node));
 
+    /// <summary>Plans a restart, and does not wait: it happens as time passes.</summary>
+    /// <example><c>bank.Crash("A1").RestartAfter("A1", 10.Seconds())</c></example>
+    /// <exception cref="ArgumentException">There is no such node, or the delay is below 0.</exception>
+    public TSelf RestartAfter(NodeId node, TimeSpan delay)
+    {
+        if (delay < TimeSpan.Zero) throw new ArgumentException("A restart can't be in the past: give 0 or more.");
+        return ReturnSelf(Run.Plan([new RestartFault(Run.Now.SinceStart + delay, BootedRun[node].Id)]));
+    }
+
     /// <inheritdoc cref="Simulation.Pause"/>
     public TSelf Pause(NodeId node) => ReturnSelf(BootedRun.Pause(node));
 

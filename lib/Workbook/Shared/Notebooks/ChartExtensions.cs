@@ -77,6 +77,13 @@ public static class ChartExtensions
             return Line(x, y, Name);
         }
 
+        /// <summary>A dot at each point, with their name in the legend.</summary>
+        public static GenericChart Point<TX, TY>(IEnumerable<(TX X, TY Y)> xy, string? Name = null)
+        {
+            var (x, y) = Unzip(xy);
+            return Point(x, y, Name);
+        }
+
         /// <summary>A vertical bar for each pair.</summary>
         public static GenericChart Column<TKey, TValue>(
             IEnumerable<(TKey Key, TValue Value)> keysValues, string? Name = null)
