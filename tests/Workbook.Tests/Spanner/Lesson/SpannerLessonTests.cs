@@ -13,11 +13,8 @@ public sealed class SpannerLessonTests
     }.Visit().Message);
 
     [Fact]
-    public void A_transfer_and_a_local_read_have_a_caption_for_each_step()
-    {
+    public void A_transfer_has_a_caption_for_each_step() =>
         Assert.Equal(4, SpannerExamples.RunTwoGroupTransfer().SpaceTime().Callouts.Count);
-        Assert.Equal(4, SpannerExamples.RunLocalRead().SpaceTime().Callouts.Count);
-    }
 
     /// <summary>
     /// Twice the error, whatever the clock's own error is; and the way to the leader and back.
@@ -27,29 +24,70 @@ public sealed class SpannerLessonTests
     [InlineData(5, -0.8)]
     [InlineData(10, 0.0)]
     [InlineData(100, 0.0)]
-    public void A_writer_waits_for_twice_the_error(int error, double ahead) =>
-        Assert.InRange(
-            SpannerExamples.MeasureWrite(error.Milliseconds(), ahead).TotalMilliseconds, 2 * error, (2 * error) + 4);
-
-    [Fact]
-    public void Clocks_may_lie_by_as_much_as_both_sides_allow_for()
+    public void A_writer_waits_for_twice_the_error(int error, double ahead)
     {
-        Assert.Equal(
-            [0, 0, 1], new double[] { 6, 10, 14 }
-                .Select(apart => SpannerFigures.CountStaleReads(apart, SpannerRules.All)));
-        Assert.Equal(1, SpannerFigures.CountStaleReads(8, SpannerRules.All with { CommitWait = false }));
+        // A retry during commit wait would distort the measurement.
+        var bound = error.Milliseconds();
+        var options = new SpannerOptions { Clocks = TrueTimeOptions.Fixed(bound), RetryAfter = 1.Seconds() };
+        var bank = new SpannerCluster(groups: 1, options: options).RunUntilLeaders();
+        bank.ClockOf(bank.LeaderOf("A")!.Value).ErrorShare = ahead;
+        bank.Put("x", 0).RunFor(2 * bound);
+
+        Assert.InRange(bank.Time(() => bank.Put("x", 1)).TotalMilliseconds, 2 * error, (2 * error) + 4);
+    }
+
+    [Theory]
+    [InlineData(6, true, Verdict.Yes)]
+    [InlineData(10, true, Verdict.Yes)]
+    [InlineData(14, true, Verdict.No)]
+    [InlineData(8, false, Verdict.No)]
+    public void Clocks_may_lie_by_as_much_as_both_sides_allow_for(double apart, bool waits, Verdict verdict)
+    {
+        var bank = SpannerStories.RunReadAfterWrite(apart / 2, apart / 2, new() { CommitWait = waits });
+
+        Assert.Equal(verdict, bank.History.IsStrictlySerializable().Verdict);
+    }
+
+    [Theory]
+    [InlineData(true, "answers x = 1 ")]
+    [InlineData(false, "answers x = 10 ")]
+    public void A_replica_that_was_cut_off_answers_late_and_not_wrongly(bool waits, string caption)
+    {
+        var bank = new SpannerCluster(groups: 1, rules: new() { WaitForSafeTime = waits }).RunUntilLeaders();
+        var follower = bank.FollowerOf("A");
+
+        var result = bank.Play(_ => bank.DrawReadsFromNow().CutOneWay(bank.LeaderOf("A")!.Value, follower)
+            .Put("x", 1).Heal().ReadSnapshot(["x"], client: "c2", replica: follower));
+
+        Assert.Equal(waits, result.Message is null);
+        Assert.Contains($"{follower} {caption}", result.SpaceTime().ToMimeBundle().Html, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, 5, 5, 5.2)]
+    [InlineData(3, 5, 0.1, 1)]
+    [InlineData(1, 100, 100, 100.2)]
+    public void A_dead_coordinator_blocks_only_until_the_next_election(
+        int replicas, int outageSeconds, double minSeconds, double maxSeconds)
+    {
+        var bank = new SpannerCluster(replicas: replicas).RunUntilLeaders();
+        var coordinator = bank.LeaderOf("A")!.Value;
+        bank.Do("c1", client => client.Run(SpannerStories.Transfer("x", "y", 1)));
+
+        bank.RunUntilSent<Prepared>().Crash(coordinator).RestartAfter(coordinator, outageSeconds.Seconds());
+
+        Assert.InRange(bank.Time(() => bank.RunUntilUnlocked("y")).TotalSeconds, minSeconds, maxSeconds);
     }
 
     [Fact]
-    public void A_replica_that_was_cut_off_answers_late_and_not_wrongly() =>
-        Assert.Equal(Verdict.Yes, SpannerExamples.RunLocalRead().History.IsStrictlySerializable().Verdict);
-
-    [Fact]
-    public void A_dead_coordinator_blocks_only_until_the_next_election()
+    public void A_move_that_names_no_fitting_machine_is_refused()
     {
-        Assert.InRange(SpannerExamples.MeasureBlocking(5.Seconds(), 1).TotalSeconds, 5, 5.2);
-        Assert.InRange(SpannerExamples.MeasureBlocking(5.Seconds(), 3).TotalSeconds, 0.1, 1);
-        Assert.InRange(SpannerExamples.MeasureBlocking(100.Seconds(), 1).TotalSeconds, 100, 100.2);
+        var bank = new SpannerCluster(replicas: 1).RunUntilLeaders();
+
+        Assert.Throws<InvalidOperationException>(() => bank.FollowerOf("A"));
+        Assert.Throws<ArgumentException>(() => bank.ReadSnapshot(["x"], replica: "c1"));
+        Assert.Throws<ArgumentException>(() => bank.RestartAfter("A9", 1.Seconds()));
+        Assert.Throws<TimeoutException>(() => bank.Crash("B1").RunUntilUnlocked("y"));
     }
 
     [Fact]

@@ -1,10 +1,9 @@
-using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>Shows the cost of clock uncertainty.</summary>
+/// <summary>Shows how uncertain a clock is.</summary>
 public static class SpannerFigures
 {
     /// <summary>
@@ -38,43 +37,5 @@ public static class SpannerFigures
             .Note(times[widest.Index], widest.Item.Latest, "it asks a time master");
 
         double ToOffsetMs(TimeSpan time) => (time - now.SinceStart).TotalMilliseconds;
-    }
-
-    /// <summary>Shows how long a write takes with more and less accurate clocks.</summary>
-    public static Figure PlotCommitWait()
-    {
-        double[] errors = [0, 1, 2, 3, 5, 7, 10];
-        double[] latencies =
-            [.. errors.Select(error => SpannerExamples.MeasureWrite(error.Milliseconds()).TotalMilliseconds)];
-        return new Figure("Commit wait lasts twice the clock uncertainty")
-            .XAxis("clock uncertainty", "ms")
-            .YAxis("write latency", "ms")
-            .Layout("yaxis.rangemode", "tozero")
-            .Line(errors, latencies, "measured")
-            .Line(errors, errors.Select(error => 2 * error), "twice the uncertainty")
-            .Note(errors[^2], latencies[^2], "±7 ms: 14 ms of waiting");
-    }
-
-    /// <summary>
-    /// Counts the reads that miss a write although they begin 1 ms after it has finished. One clock
-    /// is fast and another is slow, and the figure varies the gap between them. Both claim an error
-    /// of at most 5 ms.
-    /// </summary>
-    public static Figure PlotStaleReads()
-    {
-        double[] clockGaps = [.. Enumerable.Range(0, 17).Select(step => (double)step)];
-        var withoutCommitWait = SpannerRules.All with { CommitWait = false };
-        return new Figure("Clocks beyond their bound give stale reads")
-            .XAxis("clock skew", "ms")
-            .YAxis("stale reads")
-            .Layout("yaxis.dtick", 1)
-            .Line(clockGaps, clockGaps.Select(gap => CountStaleReads(gap, SpannerRules.All)), "with commit wait")
-            .Line(clockGaps, clockGaps.Select(gap => CountStaleReads(gap, withoutCommitWait)), "without");
-    }
-
-    internal static int CountStaleReads(double clockGap, SpannerRules rules)
-    {
-        var history = SpannerStories.RunReadAfterWrite(clockGap / 2, clockGap / 2, rules).History;
-        return history.IsStrictlySerializable().Verdict == Verdict.No ? 1 : 0;
     }
 }

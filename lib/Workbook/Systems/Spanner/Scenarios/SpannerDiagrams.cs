@@ -24,6 +24,39 @@ internal static class SpannerDiagrams
         ],
     };
 
+    /// <summary>Only the outcomes of writes and the read-only transactions, with captions.</summary>
+    public static TraceView CreateReadsView(Simulation run) => View with
+    {
+        Title = "What a reader sees",
+        Shows = message => message is SnapshotRead or SnapshotReply,
+        Mark = record => record.Event is FaultEvent ? record.Text : null,
+        Explains = record => ExplainReads(record, run),
+    };
+
+    private static string? ExplainReads(TraceRecord record, Simulation run)
+    {
+        return (record.Kind, record.Message) switch
+        {
+            _ when IsLostEntry(record) => $"A log entry does not reach {record.Node}.",
+            (TraceKind.Sent, Decided { IsCommitted: true } decision) =>
+                $"{decision.Name} commits, with the timestamp {FormatTime(decision.At)}.",
+            (TraceKind.Note, _) when record.Event is SafeTimeAwaited wait && HasMissedEntry() =>
+                $"{record.Node} makes {wait.Waiter} wait, because its safe time is only {FormatTime(wait.SafeTime)}.",
+            (TraceKind.Delivered, AppendEntries { Entries.Count: > 0 }) when HasMissedEntry() =>
+                $"{record.Node} gets log entries again.",
+            (TraceKind.Sent, SnapshotReply reply) =>
+                $"{record.Node} answers {LabelOf(reply)} as of {FormatTime(reply.Request.At)}.",
+            _ => null,
+        };
+
+        // Every replica makes a reader wait for a moment. That is worth a caption only after a loss.
+        bool HasMissedEntry() => run.Trace.Records.TakeWhile(earlier => earlier.Index < record.Index)
+            .Any(earlier => earlier.Node == record.Node && IsLostEntry(earlier));
+
+        static bool IsLostEntry(TraceRecord step) =>
+            step is { Kind: TraceKind.Dropped, Message: AppendEntries { Entries.Count: > 0 } };
+    }
+
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         Read read => $"{from} asks {to} to lock {read.Key} for {read.Ticket.Name}",

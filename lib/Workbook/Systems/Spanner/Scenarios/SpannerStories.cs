@@ -30,21 +30,11 @@ public static class SpannerStories
     }
 
     /// <summary>c2 reads x and then y. In between, c1 moves 1 from x to y.</summary>
-    public static ScenarioRun SlowAudit(SpannerRules? rules = null) =>
+    internal static ScenarioRun SlowAudit(SpannerRules? rules = null) =>
         new SpannerCluster(replicas: 1, rules: rules, network: SteadyNetwork).RunUntilLeaders().Play(bank =>
         {
-            bank.Explain(record => (record.Kind, record.Message) switch
-            {
-                (TraceKind.Delivered, SnapshotRead { Keys: ["y"] } read) =>
-                    $"c2 goes on to y, and asks for it as of {FormatTime(read.At)}.",
-                (TraceKind.Sent, SnapshotReply { Values: [var value], Request: var request }) =>
-                    $"{record.Node} answers {request.Keys[0]} = {value.Number} as of {FormatTime(request.At)}.",
-                (TraceKind.Sent, Decided decision) => $"Meanwhile c1's transfer commits at {FormatTime(decision.At)}.",
-                _ => null,
-            });
-            bank.Run.View = bank.Run.View with { Mark = _ => null };
+            bank.DrawReadsFromNow("c1", "A1", "B1", "c2");
             bank.Run.Network.SetDelay("A1", "c2", Delay.Constant(30.Milliseconds()));
-            bank.DrawFromNow("c1", "A1", "B1", "c2");
             bank.Do("c2", client => client.ReadSnapshot(["x", "y"])).RunFor(5.Milliseconds());
             bank.Transact(Transfer("x", "y", 1)).RunFor(25.Milliseconds());
         });
