@@ -6,11 +6,44 @@ namespace Workbook.Tests.ZooKeeper;
 
 public sealed class ZooKeeperLessonTests
 {
-    [Fact]
-    public void Only_a_sync_makes_a_read_linearizable()
+    [Theory]
+    [InlineData(false, Verdict.No)]
+    [InlineData(true, Verdict.Yes)]
+    public void Only_a_sync_makes_a_read_linearizable(bool sync, Verdict verdict)
     {
-        Assert.Equal(Verdict.No, ZooKeeperExamples.PlayStaleRead().History.IsLinearizable().Verdict);
-        Assert.Equal(Verdict.Yes, ZooKeeperExamples.PlayStaleRead(sync: true).History.IsLinearizable().Verdict);
+        var zk = new ZooKeeperCluster().Create("/x", "1").RunFor(50.Milliseconds());
+        zk.SlowOneWay("s1", "s3", 30.Milliseconds()).SetData("/x", "2");
+
+        zk.GetData("/x", "c2", sync);
+
+        Assert.Equal(verdict, zk.History.IsLinearizable().Verdict);
+    }
+
+    [Fact]
+    public void A_replaced_coordinator_overwrites_a_file_without_fencing()
+    {
+        var run = CutOffCoordinator(2.Seconds(), isFenced: false);
+
+        Assert.Contains("accepts c1's write", run.Message, StringComparison.Ordinal);
+        Assert.Contains("s1 no longer hears from c1, and ends its session.", ListCaptions(run));
+    }
+
+    [Fact]
+    public void Fencing_refuses_a_replaced_coordinator()
+    {
+        var run = CutOffCoordinator(2.Seconds(), isFenced: true);
+
+        Assert.Null(run.Message);
+        Assert.Contains("The file server has seen a higher epoch, and refuses c1's write.", ListCaptions(run));
+    }
+
+    [Fact]
+    public void A_coordinator_keeps_its_session_through_a_short_outage()
+    {
+        var run = CutOffCoordinator(0.5.Seconds(), isFenced: false);
+
+        Assert.Null(run.Message);
+        Assert.DoesNotContain("c2 hears that it has created /mr/c.", ListCaptions(run));
     }
 
     [Theory]
@@ -29,4 +62,31 @@ public sealed class ZooKeeperLessonTests
         Assert.True(ZooKeeperExamples.MeasureLostCreate() < 1.Seconds());
         Assert.True(ZooKeeperExamples.MeasureLostCreate(isMarked: false) >= 3.Seconds());
     }
+
+    private static ScenarioRun CutOffCoordinator(TimeSpan outage, bool isFenced)
+    {
+        var rules = ZooKeeperRules.All with { FenceOutsideStore = isFenced };
+        return new ZooKeeperCluster(clients: 2, rules: rules).AddFileServer().Play(zk =>
+        {
+            zk.Create("/mr");
+            zk.Do("c1", Coordinate).RunFor(50.Milliseconds());
+            zk.Do("c2", Coordinate).RunFor(50.Milliseconds());
+            zk.DrawElectionFromNow();
+            zk.Cut("c1", zk.Servers).RunFor(outage);
+            zk.Heal().RunFor(1.Seconds());
+        });
+    }
+
+    private static async Task Coordinate(ZooKeeperClient client)
+    {
+        var epoch = await client.WinElection("/mr/c");
+        while (true)
+        {
+            await client.CallOutside<FileReply>(FileServer.Machine, new WriteFile("tasks", epoch));
+            await client.Sleep(1.5.Seconds());
+        }
+    }
+
+    private static List<string?> ListCaptions(ScenarioRun run) =>
+        [.. run.Run.Trace.Records.Select(run.Run.View.Explains)];
 }

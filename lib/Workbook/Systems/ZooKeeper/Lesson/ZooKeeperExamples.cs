@@ -1,28 +1,11 @@
 using Workbook.Sim;
-using static Workbook.ZooKeeper.ZooKeeperExplanation;
 using static Workbook.ZooKeeper.ZooKeeperStories;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>The notebook's example runs, which go the same way every time.</summary>
+/// <summary>The notebook's example run, which goes the same way every time.</summary>
 public static class ZooKeeperExamples
 {
-    /// <summary>
-    /// c1's write to x completes, and then c2 reads x at a server that has not seen the write yet.
-    /// This is allowed: a client that needs a fresh value asks for a sync first. The run's history
-    /// says whether it is linearizable.
-    /// </summary>
-    /// <param name="sync">Whether c2 asks for a sync.</param>
-    /// <param name="seed">Decides the run.</param>
-    public static ZooKeeperCluster PlayStaleRead(bool sync = false, ulong seed = 1)
-    {
-        var cluster = CreateCluster(seed, rules: null).Create("/x", "1").RunFor(50.Milliseconds())
-            .DrawFromNow("c1", "s2", "s1", "s3", "c2");
-        cluster.Explain(ExplainStaleRead).SlowOneWay("s1", "s3", 30.Milliseconds());
-        cluster.SetData("/x", "2").GetData("/x", "c2", sync);
-        return cluster;
-    }
-
     /// <summary>
     /// c1 joins the queue for a lock, but its server crashes and the reply is lost. c1 tries again.
     /// With a marker in the znode's name, c1 finds its existing place. Without one, it waits behind

@@ -48,6 +48,14 @@ internal static class ZooKeeperDiagrams
         CanShowViolation = _ => true,
     };
 
+    /// <summary>The steps of an election, with captions and without replication.</summary>
+    public static TraceView CreateElectionView(Simulation run) => View with
+    {
+        Title = "Who is the coordinator?",
+        Shows = message => message is not RaftMessage && View.Shows(message),
+        Explains = record => ZooKeeperExplanation.ExplainElection(record, run),
+    };
+
     public static string LabelOf(Message message) => message switch
     {
         Exists { Watch: true } exists => $"watch {Shorten(exists.Path)}",

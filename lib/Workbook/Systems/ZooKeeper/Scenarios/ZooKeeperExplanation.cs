@@ -67,11 +67,18 @@ internal static class ZooKeeperExplanation
         _ => keepsOrder ? ExplainWrite(record) : null,
     };
 
-    public static string? ExplainStaleRead(TraceRecord record) => DeliveredContentOf(record) switch
+    /// <summary>The captions of <see cref="ZooKeeperCluster.DrawElectionFromNow"/>.</summary>
+    public static string? ExplainElection(TraceRecord record, Simulation run) => DeliveredContentOf(record) switch
     {
-        ZooKeeperReply { Data: "1" } => "s3 has not heard of the write, and answers “1” from its own copy.",
-        ZooKeeperReply { Stat: not null } when record.Node == "c1" => "s1 and s2 have the write, so c1 hears “ok”.",
-        _ => record.Kind == TraceKind.Fault ? "The link from the leader to s3 is slow." : ExplainRead(record),
+        ZooKeeperReply { Path: { } path } => $"{record.Node} hears that it has created {path}.",
+        ZooKeeperReply { Error: ErrorCode.NodeExists } => $"{record.Node} hears that the znode already exists.",
+        Notification { Kind: EventKind.Deleted } => ExplainRead(record),
+        Expired => $"{record.Node} learns that its session has ended.",
+        WriteFile write => $"{record.Peer}'s write reaches the file server, with epoch {write.Epoch}.",
+        FileReply { IsOk: false } => $"The file server has seen a higher epoch, and refuses {record.Node}'s write.",
+        _ when record.Event is SessionTimedOut timeout =>
+            $"{record.Node} no longer hears from {FindOwner(run, timeout.Session)}, and ends its session.",
+        _ => ExplainWrite(record),
     };
 
     public static string? ExplainCatchUp(TraceRecord record) => DeliveredContentOf(record) is Connect
@@ -152,6 +159,12 @@ internal static class ZooKeeperExplanation
         _ when record.Event is SessionTimedOut => "The leader ends c2's session, which deletes c2's znode.",
         _ => null,
     };
+
+    /// <summary>A session's client. The trace names it even if that client is down.</summary>
+    private static string FindOwner(Simulation run, long session) => run.Trace.Records
+        .Where(record => DeliveredContentOf(record) is Connected connected && connected.Session == session)
+        .Select(record => record.Node.Name)
+        .FirstOrDefault("a client");
 
     private static Message? ContentOf(TraceRecord record) => (record.Message as Packet)?.Content ?? record.Message;
 

@@ -21,7 +21,7 @@ public static class ZooKeeperStories
     /// Both clients create <c>/lock</c> in the same millisecond. The second request is checked
     /// before the first is applied.
     /// </summary>
-    public static ScenarioRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
+    internal static ScenarioRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
         CreateCluster(schedule, rules).Play(cluster =>
         {
             foreach (var client in cluster.Clients)
@@ -188,11 +188,9 @@ public static class ZooKeeperStories
     /// ends, c2 takes over and writes. c1 is unaware of this and also writes: first to a file and
     /// then, once it reconnects, to ZooKeeper.
     /// </summary>
-    public static ScenarioRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
+    internal static ScenarioRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var cluster = CreateCluster(schedule, rules);
-        cluster.Run.Add(FileServer.Machine, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
-        cluster.Run.Always(() => cluster.Run.Process<FileServer>(FileServer.Machine).FencingViolation);
+        var cluster = CreateCluster(schedule, rules).AddFileServer();
         return cluster.Play(_ =>
         {
             cluster.Create("/mr").Create("/mr/state");
