@@ -28,27 +28,6 @@ public static class TransactionFigures
             .Note(percentages[0], twoPhaseRates[0], "few need it: the largest gain");
     }
 
-    /// <summary>
-    /// Measures how long a crashed coordinator keeps a record locked, for one machine and for a
-    /// Raft group.
-    /// </summary>
-    public static Figure PlotBlocking()
-    {
-        double[] outages = [0.5, 1, 2, 4];
-        double[] replicatedWaits = [.. MeasureWaits(replicas: 3, "x")];
-        return new Figure("A replicated coordinator ends the wait early")
-            .XAxis("downtime of the coordinator's machine", "s")
-            .YAxis("read latency", "s")
-            .Line(outages, MeasureWaits(replicas: 1, "x"), "one machine")
-            .Line(outages, replicatedWaits, "a Raft group of three")
-            .Line(outages, MeasureWaits(replicas: 1, "u"), "one machine, a record that is not locked")
-            .Note(outages[^2], replicatedWaits[^2], "the wait ends after one election");
-
-        IEnumerable<double> MeasureWaits(int replicas, string record) =>
-            outages.Select(outage =>
-                TransactionExamples.MeasureBlocking(outage.Seconds(), replicas, record).TotalSeconds);
-    }
-
     internal static double MeasureThroughput(double popularShare, bool usesSimpleLocking)
     {
         const int ClientCount = 10;

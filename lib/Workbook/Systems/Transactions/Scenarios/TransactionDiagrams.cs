@@ -23,6 +23,49 @@ internal static class TransactionDiagrams
         ],
     };
 
+    /// <summary>Only the transactions' steps and outcomes, with captions.</summary>
+    public static TraceView StepsView { get; } = View with
+    {
+        Title = "The steps of each transaction",
+        Shows = message => message is Execute or Executed or Refused or TryToCommit or Ended,
+        Explains = ExplainStep,
+    };
+
+    /// <summary>Only the messages of two-phase commit, with captions.</summary>
+    public static TraceView CreateCommitsView(TransactionRules rules) => View with
+    {
+        Title = "Two-phase commit",
+        Shows = message => message is TryToCommit or Prepare or Vote or Decide or Acknowledged or Inquire or Ended,
+        Explains = record => ExplainCommit(record, rules),
+    };
+
+    private static string? ExplainStep(TraceRecord record) => (record.Kind, record.Message) switch
+    {
+        (TraceKind.Note, _) when record.Event is LockAwaited => $"{record.Node} {record.Text}.",
+        (TraceKind.Sent, Executed or Refused) => $"{Describe(record.Message, record.Node, record.Peer)}.",
+        _ => null,
+    };
+
+    private static string? ExplainCommit(TraceRecord record, TransactionRules rules)
+    {
+        var node = record.Node;
+        return (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, TryToCommit request) =>
+                $"{node} has done all steps of {request.Transaction}, and asks {record.Peer} to commit it.",
+            (TraceKind.Sent, Vote { IsYes: false }) => $"{node} votes no.",
+            (TraceKind.Sent, Vote) when rules.ForcePrepared => $"{node} logs its promise, and votes yes.",
+            (TraceKind.Sent, Vote) => $"{node} votes yes, but its promise is only in memory.",
+            (TraceKind.Sent, Decide { IsCommitted: false } abort) => $"{node} says “abort {abort.Transaction}”.",
+            (TraceKind.Sent, Decide commit) when rules.ForceDecision =>
+                $"{node} logs “commit {commit.Transaction}”, which is the commit point. Then it tells the others.",
+            (TraceKind.Sent, Decide commit) => $"{node} says “commit {commit.Transaction}”, but does not log it.",
+            (TraceKind.Sent, Inquire) => $"{node} has heard no decision, so it asks.",
+            (TraceKind.Sent, Acknowledged) => $"{node} obeys the decision, releases any locks, and acknowledges.",
+            _ => null,
+        };
+    }
+
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         Execute execute => $"{from} sends “{execute.Step}” to {to} for {execute.Transaction}",
@@ -50,6 +93,7 @@ internal static class TransactionDiagrams
         Prepare prepare => $"prepare {prepare.Transaction}",
         Vote vote => vote.IsYes ? "yes" : "no",
         Decide decide => decide.IsCommitted ? $"commit {decide.Transaction}" : $"abort {decide.Transaction}",
+        Acknowledged => "ack",
         Inquire inquire => $"outcome of {inquire.Transaction}?",
         _ => message.GetType().Name,
     };

@@ -16,7 +16,7 @@ public static class TransactionStories
     };
 
     /// <summary>If x has money, c1 empties y. If y has money, c2 empties x.</summary>
-    public static ScenarioRun Skew(TransactionRules? rules = null) => BootBank(rules).Play(bank =>
+    internal static ScenarioRun Skew(TransactionRules? rules = null) => BootBank(rules).Play(bank =>
     {
         bank.DrawFromNow("c1", "A", "tc", "B", "c2").Explain(record => (record.Kind, record.Message) switch
         {
