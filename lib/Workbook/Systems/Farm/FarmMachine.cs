@@ -64,6 +64,9 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// <summary>The transactions that its processor has found in its logs.</summary>
     internal IEnumerable<KnownTransaction> KnownTransactions => _memory.Transactions.Values;
 
+    /// <summary>The records that its card has stored, and its processor has not seen.</summary>
+    internal IEnumerable<TransactionRecord> UnprocessedRecords => _memory.Log.Select(entry => entry.Record);
+
     /// <summary>Whether it is an object's primary, as far as it knows.</summary>
     internal bool IsPrimaryOf(string key) => PrimaryOf(key) == Self;
 

@@ -9,7 +9,8 @@ public sealed class FarmLessonTests
     [Fact]
     public void A_write_waits_for_a_busy_processor()
     {
-        Assert.InRange(FarmExamples.MeasureWhileBusy(FarmStories.Increment).TotalMilliseconds, 100, 101);
+        var farm = new FarmCluster().OccupyCpu("P1", 100.Milliseconds());
+        Assert.InRange(farm.Time(() => farm.Transact("C1", FarmStories.Increment)).TotalMilliseconds, 100, 101);
     }
 
     /// <summary>
@@ -18,17 +19,66 @@ public sealed class FarmLessonTests
     [Fact]
     public void Two_increments_at_once_never_both_commit()
     {
-        var inStep = FarmExamples.RunTwoIncrements(TimeSpan.Zero);
+        var inStep = RunTwoIncrements(TimeSpan.Zero);
         Assert.Equal(
             [TransactionOutcome.Aborted, TransactionOutcome.Committed],
             inStep.History.Transactions.Select(ended => ended.Outcome).OrderDescending());
         Assert.Equal(1, inStep["P1"].Objects["x"].Value);
-        Assert.Equal(2, FarmExamples.RunTwoIncrements(50.Microseconds())["P1"].Objects["x"].Value);
+        Assert.Equal(2, RunTwoIncrements(50.Microseconds())["P1"].Objects["x"].Value);
     }
 
     [Fact]
-    public void A_network_card_answers_for_a_busy_processor() =>
-        Assert.InRange(FarmExamples.MeasureWhileBusy(t => t.Read("x")).TotalMicroseconds, 4, 6);
+    public void A_network_card_answers_for_a_busy_processor()
+    {
+        var farm = new FarmCluster().OccupyCpu("P1", 100.Milliseconds());
+        Assert.InRange(farm.Time(() => farm.Read("C1", "x")).TotalMicroseconds, 4, 6);
+    }
+
+    [Fact]
+    public void Captions_tell_which_rival_gets_the_lock()
+    {
+        string[] expected =
+        [
+            "P1 locks x for C1.",
+            "P1 refuses to lock x for C2.",
+            "C2 aborts.",
+            "C1's commit record reaches P1.",
+            "C1 reports success.",
+        ];
+        Assert.Equal(expected, RunTwoIncrements(TimeSpan.Zero).SpaceTime().Callouts.Select(callout => callout.Text));
+    }
+
+    [Theory]
+    [InlineData(CommitStep.Lock, "P1", 0)]
+    [InlineData(CommitStep.Lock, "B1", 0)]
+    [InlineData(CommitStep.CommitBackup, "P1", 1)]
+    [InlineData(CommitStep.CommitBackup, "B1", 0)]
+    [InlineData(CommitStep.CommitPrimary, "P1", 1)]
+    [InlineData(CommitStep.CommitPrimary, "B1", 1)]
+    public void A_write_survives_either_crash_only_after_the_commit_point(CommitStep step, string server, long expected)
+    {
+        var farm = new FarmCluster().Start("C1", FarmStories.Increment).RunUntilLogged(step);
+        farm.Crash("C1").Crash(server).RunFor(40.Milliseconds());
+        Assert.Equal(expected, farm.Read("C2", "x"));
+    }
+
+    [Theory]
+    [InlineData("P1", "Recovery commits C1.1.")]
+    [InlineData("B1", "Recovery finds only LOCK, so it aborts C1.1.")]
+    public void A_caption_tells_what_recovery_decides(string server, string caption)
+    {
+        var farm = new FarmCluster().DrawStepsFromNow("B1", "C1", "P1", "cm", "C2");
+        farm.Start("C1", FarmStories.Increment).RunUntilLogged(CommitStep.CommitBackup);
+        farm.Crash("C1").Crash(server).RunFor(40.Milliseconds());
+        Assert.Contains(farm.SpaceTime().Callouts, callout => callout.Text == caption);
+    }
+
+    [Fact]
+    public void Waiting_for_a_record_that_never_comes_says_what_to_do()
+    {
+        var error = Assert.Throws<TimeoutException>(() => new FarmCluster().RunUntilLogged(CommitStep.Lock));
+        Assert.Contains("begin a write with Start", error.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_commit_takes_as_many_writes_as_the_paper_counts() =>
@@ -37,10 +87,10 @@ public sealed class FarmLessonTests
     [Fact]
     public void Optimistic_transactions_win_when_there_are_many_objects()
     {
-        Assert.True(ContentionModel.MeasureThroughput(8, isOptimistic: true)
-            < ContentionModel.MeasureThroughput(8, isOptimistic: false));
-        Assert.True(ContentionModel.MeasureThroughput(256, isOptimistic: true)
-            > ContentionModel.MeasureThroughput(256, isOptimistic: false));
+        Assert.True(FarmFigures.MeasureThroughput(8, clients: 32, isOptimistic: true)
+            < FarmFigures.MeasureThroughput(8, clients: 32, isOptimistic: false));
+        Assert.True(FarmFigures.MeasureThroughput(256, clients: 32, isOptimistic: true)
+            > FarmFigures.MeasureThroughput(256, clients: 32, isOptimistic: false));
     }
 
     [Fact]
@@ -55,4 +105,11 @@ public sealed class FarmLessonTests
         var unknown = Assert.Throws<ArgumentException>(() => new FarmCluster().Transact("C1", t => t.Read("q")));
         Assert.Contains("no object q", unknown.Message, StringComparison.Ordinal);
     }
+
+    private static FarmCluster RunTwoIncrements(TimeSpan headStart) => new FarmCluster(backups: 0)
+        .DrawStepsFromNow("C1", "P1", "C2")
+        .Start("C1", FarmStories.Increment)
+        .RunFor(headStart)
+        .Start("C2", FarmStories.Increment)
+        .RunFor(100.Microseconds());
 }

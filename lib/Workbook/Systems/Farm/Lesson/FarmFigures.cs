@@ -37,25 +37,19 @@ public static class FarmFigures
     }
 
     /// <summary>
-    /// Compares optimistic transactions with locking ones as the number of objects grows. Four
-    /// processors run 32 transactions at a time; each transaction reads four objects and writes one
-    /// of them.
+    /// Measures a small model, in thousands of commits per second. Each transaction reads four
+    /// random objects and writes one of them, and four processors do all the work.
     /// </summary>
-    public static Figure PlotAgainstLocking()
+    /// <param name="objects">The number of objects, 4 to 1,000,000.</param>
+    /// <param name="clients">The number of transactions that run at a time, 1 to 1,000.</param>
+    /// <param name="isOptimistic">True for FaRM's way, and false for two-phase locking.</param>
+    /// <exception cref="ArgumentException">A number is out of its range.</exception>
+    public static double MeasureThroughput(int objects, int clients, bool isOptimistic)
     {
-        double[] objectCounts = [8, 16, 32, 64, 256, 1024];
-        double[] lockingRates = MeasureThroughputs(isOptimistic: false);
-        double[] optimisticRates = MeasureThroughputs(isOptimistic: true);
-        return new Figure("Optimism wins when conflicts are rare")
-            .XAxis("objects", log: true)
-            .YAxis("throughput (1,000 transactions/s)")
-            .Layout("yaxis.rangemode", "tozero")
-            .Line(objectCounts, optimisticRates, "optimistic")
-            .Line(objectCounts, lockingRates, "two-phase locking")
-            .Note(objectCounts[1], lockingRates[1], "many conflicts: locks win");
-
-        double[] MeasureThroughputs(bool isOptimistic) =>
-            [.. objectCounts.Select(count => ContentionModel.MeasureThroughput((int)count, isOptimistic))];
+        if (objects is < ContentionModel.ReadsPerTransaction or > 1_000_000)
+            throw new ArgumentException("Each transaction reads four objects: give 4 to 1,000,000.");
+        if (clients is < 1 or > 1000) throw new ArgumentException("Give 1 to 1,000 clients.");
+        return ContentionModel.MeasureThroughput(objects, clients, isOptimistic);
     }
 }
 
@@ -63,10 +57,9 @@ public static class FarmFigures
 /// Clients that compete for the same objects. A transaction works for 5 µs, a processor handles a
 /// request in 2 µs, and a round trip takes 5 µs. A lock needs a processor, but a read does not.
 /// </summary>
-internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
+internal sealed class ContentionModel(int objects, int clients, bool isOptimistic) : Process
 {
-    private const int ClientCount = 32;
-    private const int ReadsPerTransaction = 4;
+    public const int ReadsPerTransaction = 4;
 
     private static readonly TimeSpan WorkTime = 5.Microseconds();
     private static readonly TimeSpan RequestTime = 2.Microseconds();
@@ -81,10 +74,10 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
     private int _commitCount;
 
     /// <summary>Thousand transactions per second.</summary>
-    public static double MeasureThroughput(int objects, bool isOptimistic)
+    public static double MeasureThroughput(int objects, int clients, bool isOptimistic)
     {
         var run = new Simulation(Schedule.FromSeed(1) with { Trace = TraceLimit.Off });
-        var model = new ContentionModel(objects, isOptimistic);
+        var model = new ContentionModel(objects, clients, isOptimistic);
         run.Add("all", () => model);
         run.RunFor(RunDuration);
         return model._commitCount / RunDuration.TotalMilliseconds;
@@ -92,15 +85,13 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
 
     protected override void Start()
     {
-        for (var client = 0; client < ClientCount; client++)
+        for (var client = 0; client < clients; client++)
         {
             Spawn(async () =>
             {
                 while (true)
                 {
-                    int[] addresses = [.. Enumerable.Range(0, objects)];
-                    Random.Shuffle<int>(addresses);
-                    addresses = [.. addresses.Take(ReadsPerTransaction)];
+                    var addresses = PickAddresses();
                     if (isOptimistic) await RunOptimistically(addresses);
                     else await RunWithLocks([.. addresses.Order()]);
                 }
@@ -110,6 +101,18 @@ internal sealed class ContentionModel(int objects, bool isOptimistic) : Process
 
     protected override void Receive(Message message, Sender from)
     {
+    }
+
+    private int[] PickAddresses()
+    {
+        List<int> addresses = [];
+        while (addresses.Count < ReadsPerTransaction)
+        {
+            var address = Random.Next(objects);
+            if (!addresses.Contains(address)) addresses.Add(address);
+        }
+
+        return [.. addresses];
     }
 
     private async Task RunOptimistically(int[] addresses)

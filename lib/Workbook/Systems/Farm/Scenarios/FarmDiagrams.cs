@@ -25,6 +25,20 @@ internal static class FarmDiagrams
         ],
     };
 
+    /// <summary>The steps of transactions with captions, and only the gist of a recovery.</summary>
+    public static TraceView CreateStepsView(Simulation run, FarmRules rules) => View with
+    {
+        Title = "Transactions, step by step",
+        Shows = message => View.Shows(message)
+            && message is not (NewConfiguration or ConfigurationAck or Drain or Decisions)
+            && message is not Known { Transactions.Count: 0 },
+        Label = message => message is WriteRecord { Record: LockObjects { Changes: [var change] } }
+            ? $"lock {change.Key} (v{change.Version})"
+            : LabelOf(message),
+        Mark = record => record.Kind == TraceKind.Fault ? record.Text : null,
+        Explains = new FarmStepCaptions(run, rules).Explain,
+    };
+
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         ReadObject read => $"{from} asks {to}'s network card for {read.Key}",

@@ -34,7 +34,7 @@ public static class FarmStories
     });
 
     /// <summary>C1 adds 1 to x. C2 reads x before P1's busy CPU has installed the value.</summary>
-    public static ScenarioRun EarlyRead(FarmRules? rules = null) => RunUntilLocked(rules).Play(farm =>
+    internal static ScenarioRun EarlyRead(FarmRules? rules = null) => RunUntilLocked(rules).Play(farm =>
     {
         farm.DrawFromNow("B1", "C1", "P1", "C2");
         farm["P1"].OccupyCpu(30.Microseconds());
@@ -53,7 +53,7 @@ public static class FarmStories
     });
 
     /// <summary>C1's commit record never reaches P1. C1 and B1 crash, and C2 reads x.</summary>
-    public static ScenarioRun LostCommit(FarmRules? rules = null) => RunUntilLocked(rules).Play(farm =>
+    internal static ScenarioRun LostCommit(FarmRules? rules = null) => RunUntilLocked(rules).Play(farm =>
     {
         farm.RunFor(4.Microseconds()).CutOneWay("C1", "P1");
         farm.RunFor(10.Microseconds()).Crash("C1").Crash("B1").RunFor(40.Milliseconds());

@@ -1,0 +1,99 @@
+using Workbook.Sim;
+
+namespace Workbook.Farm;
+
+/// <summary>A sentence for each step of a transaction, taken from the run's records.</summary>
+internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
+{
+    public string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
+    {
+        (TraceKind.Delivered, ObjectRead read) => ExplainRead(record, read),
+        (TraceKind.Sent, LockReply reply) => ExplainLockReply(record, reply),
+        (TraceKind.Delivered, WriteRecord { Record: CommitBackup backup }) =>
+            $"{record.Node} gets the new value of {ListKeys(backup.Changes)}.",
+        (TraceKind.Delivered, WriteRecord { Record: CommitPrimary }) =>
+            $"{record.Peer}'s commit record reaches {record.Node}.",
+        (TraceKind.Dropped, WriteRecord { Record: CommitPrimary }) =>
+            $"The commit record is lost on its way to {record.Node}.",
+        (TraceKind.Delivered, Decisions decisions) => ExplainRecovery(record, decisions),
+        _ => ExplainEvent(record),
+    };
+
+    private static string ListKeys(IEnumerable<Change> changes) =>
+        string.Join(" and ", changes.Select(change => change.Key));
+
+    private string? ExplainEvent(TraceRecord record) => record.Event switch
+    {
+        OutcomeReported { IsCommitted: false } => $"{record.Node} aborts.",
+        OutcomeReported report when FindLockRequests(record, report.Transaction).Any() =>
+            $"{record.Node} reports success.",
+        ValidationSkipped or MachinesExpelled => $"{record.Node} {record.Text}.",
+        _ => null,
+    };
+
+    private string? ExplainRead(TraceRecord record, ObjectRead read)
+    {
+        var (client, key, value) = (record.Node, read.Key, read.Object.Value);
+        var isLocked = read.Object.LockedBy is not null;
+        var previous = FindArrivals<ObjectRead>(record, client).LastOrDefault(earlier => earlier.Key == key);
+        if (previous is not null)
+        {
+            if (isLocked) return $"{client} reads {key} again, and finds it locked.";
+            return previous.Object.Version == read.Object.Version
+                ? $"{client} reads {key} again, and finds it unchanged and unlocked."
+                : $"{client} reads {key} again, and finds a new version: {key} = {value}.";
+        }
+
+        if (isLocked && rules.RereadLocked) return $"{client} reads {key}, and finds it locked.";
+        if (isLocked) return $"{client} ignores the lock, and reads {key} = {value}.";
+
+        // The reads with which a run begins need no caption.
+        var hasCommitBegun = FindRecordsBefore(record).Any(earlier => earlier.Message is LockReply);
+        return hasCommitBegun ? $"{client} reads {key} = {value}." : null;
+    }
+
+    private string? ExplainLockReply(TraceRecord record, LockReply reply)
+    {
+        var request = FindLockRequests(record, reply.Transaction, record.Node).FirstOrDefault();
+        if (request is null) return null;
+
+        var action = reply.IsLocked ? "locks" : "refuses to lock";
+        return $"{record.Node} {action} {ListKeys(request.Changes)} for {record.Peer}.";
+    }
+
+    private string? ExplainRecovery(TraceRecord record, Decisions decisions)
+    {
+        var isPrimary = decisions.Configuration.Regions.Any(replicas => replicas[0] == record.Node);
+        if (!isPrimary) return null;
+
+        // A transaction without changes was finished and truncated before the failure.
+        var openTransactions = FindArrivals<Known>(record)
+            .SelectMany(reply => reply.Transactions)
+            .Where(known => known.Changes.Count > 0 && decisions.Transactions.ContainsKey(known.Transaction))
+            .GroupBy(known => known.Transaction);
+        return string.Join(' ', openTransactions.Select(ExplainDecision));
+
+        string ExplainDecision(IGrouping<string, KnownTransaction> reports)
+        {
+            var name = reports.Key;
+            var hasOnlyLocks = !reports.Any(known => known.IsCommitted || known.IsBackedUp);
+            if (decisions.Transactions[name] is not null) return $"Recovery commits {name}.";
+            return hasOnlyLocks ? $"Recovery finds only LOCK, so it aborts {name}." : $"Recovery aborts {name}.";
+        }
+    }
+
+    private IEnumerable<LockObjects> FindLockRequests(TraceRecord before, string transaction, NodeId? primary = null) =>
+        FindArrivals<WriteRecord>(before, primary)
+            .Select(write => write.Record)
+            .OfType<LockObjects>()
+            .Where(request => request.Transaction == transaction);
+
+    private IEnumerable<T> FindArrivals<T>(TraceRecord before, NodeId? receiver = null) where T : Message =>
+        FindRecordsBefore(before)
+            .Where(earlier => earlier.Kind == TraceKind.Delivered && (receiver is null || earlier.Node == receiver))
+            .Select(earlier => earlier.Message)
+            .OfType<T>();
+
+    private IEnumerable<TraceRecord> FindRecordsBefore(TraceRecord record) =>
+        run.Trace.Records.TakeWhile(earlier => earlier.Index < record.Index);
+}
