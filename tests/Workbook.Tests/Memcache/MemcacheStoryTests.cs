@@ -2,7 +2,7 @@ using Workbook.Memcache;
 
 namespace Workbook.Tests.Memcache;
 
-/// <summary>The notebook's pictures show what its text says.</summary>
+/// <summary>The stories in the table of rules show the cause of each failure.</summary>
 public sealed class MemcacheStoryTests
 {
     [Fact]

@@ -167,6 +167,35 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
         return value;
     }
 
+    /// <summary>
+    /// Lets a crowd read a key through c1, at an even pace. Each read starts on time, even if
+    /// earlier ones still wait. The last ones may be unfinished when this method returns.
+    /// </summary>
+    /// <param name="perSecond">The number of reads per second, from 1 to 100,000.</param>
+    /// <param name="during">The virtual time for which readers keep arriving.</param>
+    /// <exception cref="ArgumentException">The rate is out of range.</exception>
+    public MemcacheCluster ReadSteadily(string key, int perSecond, TimeSpan during)
+    {
+        if (perSecond is < 1 or > 100_000) throw new ArgumentException("Give 1 to 100,000 reads per second.");
+
+        var gap = 1.Seconds() / perSecond;
+        for (var elapsed = TimeSpan.Zero; elapsed < during; elapsed += gap)
+        {
+            Do(WebServers[0], server => server.Read(key));
+            RunFor(gap);
+        }
+
+        return this;
+    }
+
+    /// <summary>
+    /// Makes pictures of this run start here, with a numbered caption for each step that moves or
+    /// deletes a value.
+    /// </summary>
+    /// <param name="nodes">The nodes that pictures show; all by default.</param>
+    public MemcacheCluster DrawStepsFromNow(params NodeId[] nodes) =>
+        DrawFromNow(nodes).Explain(record => MemcacheDiagrams.ExplainStep(record, Run));
+
     /// <summary>One line per cache that is up.</summary>
     public override string ToString() =>
         string.Join("\n", _caches.Where(cache => Run[cache].IsUp).Select(DescribeCache));

@@ -22,6 +22,55 @@ internal static class MemcacheDiagrams
         ],
     };
 
+    /// <summary>The caption of a step that moves or deletes a value, if it is drawn.</summary>
+    public static string? ExplainStep(TraceRecord record, Simulation run)
+    {
+        var (node, peer) = (record.Node, record.Peer);
+        if (!IsDrawn(node) || !IsDrawn(peer)) return null;
+
+        return (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, SetMarker mark) => $"{peer} marks {mark.Key} in {node}.",
+            (TraceKind.Delivered, Write write) => $"The {node} database stores {peer}'s “{write.Value}”.",
+            (TraceKind.Delivered, Replicate { Changes: [.., var last] }) =>
+                $"“{last.Row.Value}” reaches the {node} database.",
+            (TraceKind.Delivered, Replace set) => $"{node} stores {peer}'s “{set.Row.Value}”.",
+            (TraceKind.Delivered, Delete) => ExplainDelete(),
+            (TraceKind.Delivered, Miss { HasMarker: true }) => $"{node} misses in {peer}, and finds the marker.",
+            (TraceKind.Delivered, Miss) => $"{node} misses in {peer}.",
+            (TraceKind.Delivered, Hit hit) => $"{node} gets “{hit.Row.Value}” from {peer}.",
+            (TraceKind.Delivered, Answer answer) => $"{node} gets “{answer.Row.Value}” from the {peer} database.",
+            (TraceKind.Sent, Filled { IsStored: true }) => $"{node} stores {peer}'s “{FindFilledValue()}”.",
+            (TraceKind.Sent, Filled) => $"{node} refuses {peer}'s “{FindFilledValue()}”.",
+            _ => null,
+        };
+
+        bool IsDrawn(NodeId name) => run.View.Nodes.Count == 0 || run.View.Nodes.Contains(name.Name);
+
+        // A picture uses each sentence only once, so a later delete needs a sentence of its own.
+        string ExplainDelete()
+        {
+            var isFromDatabase = peer == MemcacheCluster.West || peer == MemcacheCluster.East;
+            var sender = isFromDatabase ? "McSqueal" : peer.Name;
+            var earlierCount = ListEarlierArrivals()
+                .Count(earlier => earlier.Message is Delete && earlier.Time.SinceStart >= run.View.StartTime);
+            return earlierCount switch
+            {
+                0 => $"{sender}'s delete reaches {node}.",
+                1 => $"{sender}'s second delete reaches {node}.",
+                _ => $"{sender}'s delete number {earlierCount + 1} reaches {node}.",
+            };
+        }
+
+        // A cache answers a fill at once, so its answer belongs to the last fill that has arrived.
+        string? FindFilledValue() =>
+            ListEarlierArrivals().Select(earlier => earlier.Message).OfType<Fill>().LastOrDefault()?.Row.Value;
+
+        IEnumerable<TraceRecord> ListEarlierArrivals() => run.Trace.Records
+            .TakeWhile(earlier => earlier.Index < record.Index)
+            .Where(earlier => earlier.Kind == TraceKind.Delivered && earlier.Node == node && earlier.Peer == peer);
+    }
+
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         LeaseGet get => $"{from} looks up {get.Key} in cache {to}",

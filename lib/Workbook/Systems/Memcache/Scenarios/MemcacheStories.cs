@@ -3,8 +3,8 @@ using Workbook.Sim;
 
 namespace Workbook.Memcache;
 
-/// <summary>Four races in which an old value comes back.</summary>
-public static class MemcacheStories
+/// <summary>Four races in which an old value comes back, for the table of rules.</summary>
+internal static class MemcacheStories
 {
     private static readonly NetworkOptions SteadyNetwork = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
