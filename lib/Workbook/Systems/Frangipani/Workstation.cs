@@ -11,7 +11,7 @@ namespace Workbook.Frangipani;
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options) : ScriptedProcess<Workstation>
 {
-    private const int BlocksPerLease = 10_000;
+    internal const int BlocksPerLease = 10_000;
 
     private static readonly NodeId Petal = "petal";
     private static readonly NodeId LockServer = "locks";

@@ -22,6 +22,30 @@ internal static class FrangipaniDiagrams
         ],
     };
 
+    /// <summary>The caption of a step in a scripted run; null for a routine event.</summary>
+    public static string? ExplainStep(TraceRecord record) => record switch
+    {
+        { Event: NodeCrashed } => $"{NameOf(record.Node)} crashes.",
+        { Event: DirectoryListed or FileRead or FileTakenOut or FirstLockTaken or AssumedDead or LeaseLost } =>
+            $"{NameOf(record.Node)} {record.Text}.",
+        { Kind: TraceKind.Sent } => ExplainMessage(record.Message, record.Node, record.Peer),
+        _ => null,
+    };
+
+    private static string? ExplainMessage(Message? message, NodeId from, NodeId to) => message switch
+    {
+        Revoke revoke => $"The lock server revokes {to}'s lock on {Inode.NameOf(revoke.Lock)}.",
+        Released => $"{from} releases the lock.",
+        WriteLog => $"{from} writes its log to Petal.",
+        WriteBlock { Inode: { Names: not null } block } =>
+            $"{from} writes the directory {Inode.NameOf(block.Number)}, which now lists {block.DescribeContents()}.",
+        WriteBlock { Inode.Text: "" } => $"{from} writes the file's i-node.",
+        WriteBlock write => $"{from} writes {write.Inode.DescribeContents()} back to Petal.",
+        LogRead { Records: [] } => $"{to} finds the dead workstation's log empty, so it can repair nothing.",
+        LogRead => $"{to} gets the dead workstation's log, and replays it.",
+        _ => null,
+    };
+
     private static string NameOf(NodeId node) => node == "locks" ? "The lock server" : node.Name;
 
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch

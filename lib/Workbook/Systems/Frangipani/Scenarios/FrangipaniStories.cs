@@ -4,12 +4,12 @@ using Workbook.Sim;
 namespace Workbook.Frangipani;
 
 /// <summary>Short scripted runs, which show what goes wrong without a rule.</summary>
-public static class FrangipaniStories
+internal static class FrangipaniStories
 {
-    internal static readonly NetworkOptions ConstantDelay = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
+    private static readonly NetworkOptions ConstantDelay = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
     /// <summary>A dead workstation's log, with an old delete in it, is replayed.</summary>
-    internal static ScenarioRun PlayOldLog(FrangipaniRules? rules) => ReplayOldLog(rules).Play(fs =>
+    public static ScenarioRun PlayOldLog(FrangipaniRules? rules) => ReplayOldLog(rules).Play(fs =>
     {
         const int versionAfterDelete = 3;
         var replayRequest = fs.Run.Trace.Records.First(record => record.Message is Recover);
