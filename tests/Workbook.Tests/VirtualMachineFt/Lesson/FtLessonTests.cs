@@ -1,15 +1,85 @@
+using Workbook.Check;
+using Workbook.Sim;
 using Workbook.VirtualMachineFt;
 
 namespace Workbook.Tests.VirtualMachineFt;
 
 public sealed class FtLessonTests
 {
-    [Fact]
-    public void The_output_rule_costs_one_round_trip_of_the_log()
+    [Theory]
+    [InlineData(true, 164)]
+    [InlineData(false, 14)]
+    public void The_output_rule_costs_one_round_trip_of_the_log(bool holdsOutput, int microseconds)
     {
-        var text = FtFigures.MeasureOutputDelay().ToText();
-        Assert.Matches(@"at once\W+150\W+14\b", text);
-        Assert.Matches(@"1 Gbit/s\W+150\W+164\b", text);
-        Assert.Matches(@"10 Gbit/s\W+90\W+104\b", text);
+        var instantNetwork = new NetworkOptions { Delay = Delay.Constant(TimeSpan.Zero), InOrder = true };
+        var pair = new FtCluster(rules: FtRules.All with { HoldOutput = holdsOutput }, network: instantNetwork);
+        pair.Slow("s1", "s2", 75.Microseconds()).RunFor(1.Milliseconds());
+
+        Assert.Equal(microseconds.Microseconds(), pair.Time(() => pair.Request("c1")));
     }
+
+    [Fact]
+    public void Started_requests_let_no_time_pass_and_are_answered_in_turn()
+    {
+        var pair = new FtCluster().StartRequest("c1").StartRequest("c1");
+
+        Assert.Equal(TimeSpan.Zero, pair.Run.Now.SinceStart);
+        Assert.Equal(13, pair.Request("c1"));
+        Assert.Throws<ArgumentException>(() => pair.StartRequest("c3"));
+    }
+
+    [Theory]
+    [InlineData(true, "s1 takes a packet and s2 takes a packet.")]
+    [InlineData(false, "s1 takes a packet and s2 takes a tick.")]
+    public void The_side_by_side_story_begins_at_the_first_packet(bool isReplayedExactly, string caption)
+    {
+        var rules = FtRules.All with { ReplayAtInstruction = isReplayedExactly };
+        var pair = new FtCluster(Programs.Homework, rules: rules);
+        pair.SlowOneWay("s1", "s2", 10.Milliseconds()).RunFor(44.Milliseconds()).Request("c1");
+
+        Assert.Equal(caption, pair.DrawLockStep().Frames[1].Caption);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_lost_log_changes_a_grade_only_without_the_output_rule(bool holdsOutput)
+    {
+        var result = PlayHomework(FtRules.All with { HoldOutput = holdsOutput }, pair =>
+        {
+            pair.CutOneWay("s1", "s2").StartRequest("c1").RunFor(4.Milliseconds());
+            pair.Crash("s1").RunFor(2.Seconds()).Request("c1");
+        });
+
+        Assert.Equal(holdsOutput, result.Violation is null);
+        Assert.Contains("never reaches s2", result.SpaceTime().ToText());
+    }
+
+    [Fact]
+    public void A_caption_says_when_a_lost_log_entry_arrives_after_all()
+    {
+        var result = PlayHomework(FtRules.All, pair =>
+        {
+            pair.CutOneWay("s1", "s2").StartRequest("c1").RunFor(4.Milliseconds());
+            pair.Heal().RunFor(20.Milliseconds());
+        });
+
+        Assert.Contains("another copy reaches s2", result.SpaceTime().ToText());
+    }
+
+    [Theory]
+    [InlineData(true, "so it can replay the grading")]
+    [InlineData(false, "but can't grade it yet")]
+    public void A_caption_says_whether_the_backup_can_grade(bool logsOutput, string caption)
+    {
+        var result = PlayHomework(FtRules.All with { LogOutput = logsOutput }, pair => pair.Request("c1"));
+
+        Assert.Contains(caption, result.SpaceTime().ToText());
+    }
+
+    private static ScenarioRun PlayHomework(FtRules rules, Action<FtCluster> moves) =>
+        new FtCluster(Programs.Homework, rules: rules, clients: 1)
+            .RunFor(44.Milliseconds())
+            .DrawAnswersFromNow()
+            .Play(moves);
 }

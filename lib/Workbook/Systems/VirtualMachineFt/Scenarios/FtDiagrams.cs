@@ -15,26 +15,29 @@ public static class FtDiagrams
     /// end. Cells that differ are red.
     /// </summary>
     /// <param name="pair">The computers.</param>
-    /// <param name="first">Inputs before this instruction are skipped.</param>
+    /// <param name="first">
+    /// Inputs before this instruction are skipped. By default, those before the first packet are.
+    /// </param>
     /// <exception cref="ArgumentException">
     /// One of the machines has not reached that instruction.
     /// </exception>
-    public static Story DrawLockStep(this FtCluster pair, long first = 0)
+    public static Story DrawLockStep(this FtCluster pair, long? first = null)
     {
         var sides = FindSides(pair);
         var end = sides.Min(side => side.LastInstruction);
-        if (first > end)
+        var start = first ?? FindFirstPacket(sides, before: end);
+        if (start > end)
             throw new ArgumentException($"Both machines have executed {end:N0} instructions; begin before that.");
 
         var inputs = from side in sides
                      from entry in side.Entries
-                     where entry.Kind != EntryKind.Output && entry.At >= first && entry.At < end
+                     where entry.Kind != EntryKind.Output && entry.At >= start && entry.At < end
                      select (entry.At, Clause: $"{side.Node} takes {FtExplanation.NameOf(entry)}");
         var clausesByInstruction = inputs.ToLookup(input => input.At, input => input.Clause);
 
         // With fewer than two inputs, the story shows plain instructions instead.
         var inputInstructions = clausesByInstruction.Select(group => group.Key).Order().ToList();
-        var firstInput = inputInstructions.Count > 0 ? inputInstructions[0] : first;
+        var firstInput = inputInstructions.Count > 0 ? inputInstructions[0] : start;
         var secondInput = inputInstructions.Count > 1 ? inputInstructions[1] : firstInput + 1;
         long[] wantedInstructions = [firstInput - 1, firstInput, secondInput, end - 1];
         var frames = wantedInstructions
@@ -114,6 +117,14 @@ public static class FtDiagrams
         var sides = pair.Recordings.GroupBy(side => side.PairNumber).Last(group => group.Count() == 2);
         return [.. sides.OrderBy(side => side.Node.Name)];
     }
+
+    /// <summary>The instruction at which a side first took a packet; 0 if none did.</summary>
+    private static long FindFirstPacket(InputRecording[] sides, long before) => sides
+        .SelectMany(side => side.Entries)
+        .Where(entry => entry.Kind == EntryKind.Packet && entry.At < before)
+        .Select(entry => entry.At)
+        .DefaultIfEmpty()
+        .Min();
 
     private static StripDiagram DrawSideBySide(InputRecording[] sides, long instruction)
     {

@@ -35,8 +35,7 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
     /// <summary>The events that decide what clients see around a failover.</summary>
     public string? CaptionOf(TraceRecord record) => record switch
     {
-        { Kind: TraceKind.Dropped } when IsLoggedRequest(record.Message) =>
-            $"The log entry with the request never reaches {record.Node}.",
+        { Kind: TraceKind.Dropped } when IsLoggedRequest(record.Message) => ExplainLostRequest(record),
         { Kind: TraceKind.Delivered, Message: Packet packet } when ReadAnswer(packet) is { } answer =>
             ExplainAnswer(record, packet, answer),
         { Kind: TraceKind.Delivered, Message: WriteBlock write } when !run[record.Peer].IsUp =>
@@ -46,7 +45,7 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
             + "It takes the overdue tick first, and only then grades.",
         { Event: WentLive } => $"{record.Node} assumes that its partner is dead, and goes live.",
         { Kind: TraceKind.Delivered } when IsLoggedRequest(record.Message) && program == Programs.Homework =>
-            $"{record.Node} gets the homework, but can't grade it yet: a backup never runs past the end of its log.",
+            ExplainLoggedHomework(record),
         { Event: LogSkipped } => $"{record.Node} {record.Text}.",
         { Kind: TraceKind.Sent, Message: ReadBlock } when run.Failure is { IsLiveness: true } =>
             $"The program on {record.Node} begins to update the counter on the disk, and waits for the disk.",
@@ -74,6 +73,34 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         if (IsOutputUnlogged(arrival)) caption += $" But {server} logs no “Output” entry, so its backup still waits.";
         return caption;
     }
+
+    private string ExplainLostRequest(TraceRecord loss)
+    {
+        var request = GetOnlyEntry(loss);
+        var arrivesLater = FindEntriesThatReach(loss.Node)
+            .Any(entry => entry.Kind == EntryKind.Packet && entry.At == request.At);
+        return arrivesLater
+            ? $"The log entry with the request is lost, but another copy reaches {loss.Node}."
+            : $"The log entry with the request never reaches {loss.Node}.";
+    }
+
+    private string ExplainLoggedHomework(TraceRecord arrival)
+    {
+        var request = GetOnlyEntry(arrival);
+        var isOutputLogged = FindEntriesThatReach(arrival.Node)
+            .Any(entry => entry.Kind == EntryKind.Output && entry.At > request.At);
+        return isOutputLogged
+            ? $"{arrival.Node} gets the homework. An “Output” entry follows, so it can replay the grading."
+            : $"{arrival.Node} gets the homework, but can't grade it yet: a backup never runs past the end of its log.";
+    }
+
+    private static LogEntry GetOnlyEntry(TraceRecord record) => ((LogEntries)record.Message!).Entries.Single();
+
+    private IEnumerable<LogEntry> FindEntriesThatReach(NodeId backup) => run.Trace.Records
+        .Where(record => record.Kind == TraceKind.Delivered && record.Node == backup)
+        .Select(record => record.Message)
+        .OfType<LogEntries>()
+        .SelectMany(message => message.Entries);
 
     private static bool IsLoggedRequest(Message? message) =>
         message is LogEntries { Entries: [var entry] } && entry.Kind == EntryKind.Packet;
