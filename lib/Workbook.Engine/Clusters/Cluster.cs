@@ -123,6 +123,17 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
             && (matches is null || matches(message));
     }
 
+    /// <summary>Runs until every script that a client has started has ended.</summary>
+    /// <param name="atMost">The limit in virtual time; 10 s by default in most systems.</param>
+    /// <exception cref="TimeoutException">A script did not end in time.</exception>
+    public TSelf RunUntilDone(TimeSpan? atMost = null)
+    {
+        var timeout = atMost ?? LivenessTimeout;
+        if (BootedRun.RunUntil(() => Run.OpenScripts.Count == 0, timeout)) return Self;
+        throw new TimeoutException(
+            $"{Run.OpenScripts.Describe()} after {Words.Time(timeout)}: end a fault, or raise atMost.");
+    }
+
     /// <summary>Makes a move, and returns the virtual time that it took.</summary>
     /// <param name="move">A move that waits, such as <c>() => store.Put("x", "1")</c>.</param>
     /// <exception cref="ArgumentException">It starts work, but lets no time pass.</exception>

@@ -24,6 +24,24 @@ public sealed class MoveTests
     }
 
     [Fact]
+    public void A_wait_for_the_scripts_lasts_as_long_as_the_slowest()
+    {
+        _store.Do("c1", client => client.Sleep(3.Seconds())).Do("c1", client => client.Sleep(1.Seconds()));
+
+        Assert.Throws<TimeoutException>(() => _store.RunUntilDone(atMost: 2.Seconds()));
+        Assert.Equal(1.Seconds(), _store.Time(() => _store.RunUntilDone()));
+    }
+
+    [Fact]
+    public void A_long_run_keeps_its_first_caption_in_the_picture()
+    {
+        var run = _store.DrawFromNow().Explain(record => record.Message is Put ? "The only write." : null)
+            .Play(store => store.Put("x", "1").RunFor(5.Seconds()));
+
+        Assert.Contains("The only write.", run.SpaceTime(all: true).ToMimeBundle().Html, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_message_that_the_last_move_has_sent_counts_once()
     {
         _store.Isolate("c1").Do("c1", client => client.Put("x", "1"));
