@@ -21,6 +21,12 @@ internal sealed record SafeTimeAwaited(string Waiter, TimeSpan SafeTime) : Wait(
     public override string Text => $"{Brief}: safe time is {TrueTime.Format(SafeTime)}";
 }
 
+/// <summary>A reader has had no answer within its timeout.</summary>
+internal sealed record ReadAbandoned(IReadOnlyList<string> Keys) : TraceEvent
+{
+    public override string Text => $"gives up waiting for {string.Join(" and ", Keys)}";
+}
+
 /// <summary>A rule is off: a reader's timestamp ignores the error of its clock.</summary>
 internal sealed record OwnClockTrusted(string? Transaction) : TraceEvent
 {

@@ -197,6 +197,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
             if (await Call<SnapshotReply>(target, read, _options.RetryAfter, attempts) is { } reply) return reply;
         }
 
+        Note(new ReadAbandoned(read.Keys));
         return null;
     }
 

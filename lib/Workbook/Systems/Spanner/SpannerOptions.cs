@@ -35,6 +35,21 @@ public sealed record SpannerOptions
     public RaftOptions Raft { get; init; } = new() { TellCommitsAtOnce = true };
 
     /// <summary>
+    /// Clocks with this fixed bound on their error. A client's timeouts grow with it, so that it
+    /// doesn't repeat a request during commit wait.
+    /// </summary>
+    public static SpannerOptions ForUncertainty(TimeSpan uncertainty)
+    {
+        var usual = new SpannerOptions();
+        return usual with
+        {
+            Clocks = TrueTimeOptions.Fixed(uncertainty),
+            RetryAfter = usual.RetryAfter + (4 * uncertainty),
+            ClientTimeout = usual.ClientTimeout + (8 * uncertainty),
+        };
+    }
+
+    /// <summary>
     /// Multiplies every timeout, Raft's too. Messages that take 30 ms need <c>ScaledBy(30)</c>.
     /// </summary>
     public SpannerOptions ScaledBy(double factor) => this with

@@ -23,13 +23,12 @@ public sealed class SpannerLessonTests
     [InlineData(5, 0.8)]
     [InlineData(5, -0.8)]
     [InlineData(10, 0.0)]
-    [InlineData(100, 0.0)]
+    [InlineData(20, 0.0)]
+    [InlineData(10_000, 0.0)]
     public void A_writer_waits_for_twice_the_error(int error, double ahead)
     {
-        // A retry during commit wait would distort the measurement.
         var bound = error.Milliseconds();
-        var options = new SpannerOptions { Clocks = TrueTimeOptions.Fixed(bound), RetryAfter = 1.Seconds() };
-        var bank = new SpannerCluster(groups: 1, options: options).RunUntilLeaders();
+        var bank = new SpannerCluster(groups: 1, options: SpannerOptions.ForUncertainty(bound)).RunUntilLeaders();
         bank.ClockOf(bank.LeaderOf("A")!.Value).ErrorShare = ahead;
         bank.Put("x", 0).RunFor(2 * bound);
 
@@ -77,6 +76,16 @@ public sealed class SpannerLessonTests
         bank.RunUntilSent<Prepared>().Crash(coordinator).RestartAfter(coordinator, outageSeconds.Seconds());
 
         Assert.InRange(bank.Time(() => bank.RunUntilUnlocked("y")).TotalSeconds, minSeconds, maxSeconds);
+    }
+
+    [Fact]
+    public void A_caption_says_that_a_reader_has_given_up()
+    {
+        var bank = new SpannerCluster(replicas: 1).RunUntilLeaders().DrawReadsFromNow().CutOneWay("A1", "c2");
+
+        bank.Do("c2", client => client.ReadSnapshot(["x"])).RunUntilDone();
+
+        Assert.Contains(bank.SpaceTime().Callouts, callout => callout.Text == "c2 gives up waiting for x.");
     }
 
     [Fact]

@@ -24,7 +24,7 @@ internal static class SpannerDiagrams
         ],
     };
 
-    /// <summary>Only the outcomes of writes and the read-only transactions, with captions.</summary>
+    /// <summary>Only the writes and the read-only transactions, with captions.</summary>
     public static TraceView CreateReadsView(Simulation run) => View with
     {
         Title = "What a reader sees",
@@ -38,6 +38,9 @@ internal static class SpannerDiagrams
         return (record.Kind, record.Message) switch
         {
             _ when IsLostEntry(record) => $"A log entry does not reach {record.Node}.",
+            (TraceKind.Delivered, CommitRequest { Writes.Count: > 0 } request) when !IsRefused() =>
+                $"{record.Peer} asks {record.Node} to write {LabelOf(request)}.",
+            (TraceKind.Note, _) when record.Event is ReadAbandoned => $"{record.Node} {record.Text}.",
             (TraceKind.Sent, Decided { IsCommitted: true } decision) =>
                 $"{decision.Name} commits, with the timestamp {FormatTime(decision.At)}.",
             (TraceKind.Note, _) when record.Event is SafeTimeAwaited wait && HasMissedEntry() =>
@@ -48,6 +51,9 @@ internal static class SpannerDiagrams
                 $"{record.Node} answers {LabelOf(reply)} as of {FormatTime(reply.Request.At)}.",
             _ => null,
         };
+
+        bool IsRefused() => run.Trace.Records.Any(
+            reply => reply.Message is NotLeader && reply.Node == record.Node && reply.Time == record.Time);
 
         // Every replica makes a reader wait for a moment. That is worth a caption only after a loss.
         bool HasMissedEntry() => run.Trace.Records.TakeWhile(earlier => earlier.Index < record.Index)
