@@ -177,7 +177,10 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                 var isLocked = TryLock(request);
                 if (isLocked)
                     SaveState(state with { Regions = request.Regions, Changes = request.Changes, IsLocked = true });
-                var reply = new LockReply(request.Transaction, isLocked);
+                var reply = new LockReply(request.Transaction, isLocked)
+                {
+                    Refusal = isLocked ? null : DescribeRefusal(request),
+                };
                 Spawn(() => SendUntilAcknowledged(from, reply, request.Configuration));
                 break;
             case CommitBackup backup:
@@ -231,6 +234,13 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         foreach (var change in request.Changes)
             _memory.Objects[change.Key] = _memory.Objects[change.Key] with { LockedBy = request.Transaction };
         return true;
+    }
+
+    private string DescribeRefusal(LockObjects request)
+    {
+        var key = request.Changes.First(change => !CanLock(change)).Key;
+        if (!CanServe(key)) return $"it can't serve {key} now";
+        return _memory.Objects[key].LockedBy is null ? $"{key} has a new version" : $"{key} is already locked";
     }
 
     private bool CanLock(Change change) => CanServe(change.Key)

@@ -105,7 +105,11 @@ public sealed record Truncate(string Transaction, long Configuration) : Transact
 /// A primary's reply to <see cref="LockObjects"/>, which says whether it has locked all objects. It
 /// is written into the coordinator's memory, whose card acknowledges it.
 /// </summary>
-public sealed record LockReply(string Transaction, bool IsLocked) : Message;
+public sealed record LockReply(string Transaction, bool IsLocked) : Message
+{
+    /// <summary>The reason for a no, which only pictures use.</summary>
+    internal string? Refusal { get; init; }
+}
 
 /// <summary>A machine's heartbeat to the configuration manager.</summary>
 /// <param name="Incarnation">

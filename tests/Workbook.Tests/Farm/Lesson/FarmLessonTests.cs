@@ -40,13 +40,30 @@ public sealed class FarmLessonTests
         string[] expected =
         [
             "P1 locks x for C1.",
-            "P1 refuses to lock x for C2.",
+            "P1 refuses to lock x for C2: x is already locked.",
             "C2 aborts.",
-            "C1's commit record reaches P1.",
+            "C1's “commit” reaches P1.",
             "C1 reports success.",
         ];
         Assert.Equal(expected, RunTwoIncrements(TimeSpan.Zero).SpaceTime().Callouts.Select(callout => callout.Text));
     }
+
+    [Theory]
+    [InlineData(true, "P1 refuses to lock x for C2: x has a new version.")]
+    [InlineData(false, "C2 reports success.")]
+    public void Only_the_version_stops_a_client_that_locks_after_its_rival_is_done(bool checksVersion, string caption)
+    {
+        var farm = new FarmCluster(backups: 0, rules: new() { LockAtVersion = checksVersion }).DrawStepsFromNow();
+
+        farm.SlowOneWay("P1", "C2", 20.Microseconds());
+        farm.Start("C1", FarmStories.Increment).Start("C2", FarmStories.Increment).RunUntilDone();
+
+        Assert.Contains(farm.SpaceTime().Callouts, callout => callout.Text == caption);
+    }
+
+    [Fact]
+    public void A_busy_client_is_refused() =>
+        Assert.Throws<ArgumentException>(() => new FarmCluster().OccupyCpu("C1", 1.Milliseconds()));
 
     [Theory]
     [InlineData(CommitStep.Lock, "P1", 0)]
@@ -63,8 +80,8 @@ public sealed class FarmLessonTests
     }
 
     [Theory]
-    [InlineData("P1", "Recovery commits C1.1.")]
-    [InlineData("B1", "Recovery finds only LOCK, so it aborts C1.1.")]
+    [InlineData("P1", "The manager's recovery commits C1.1.")]
+    [InlineData("B1", "The manager's recovery finds only LOCK, so it aborts C1.1.")]
     public void A_caption_tells_what_recovery_decides(string server, string caption)
     {
         var farm = new FarmCluster().DrawStepsFromNow("B1", "C1", "P1", "cm", "C2");

@@ -7,14 +7,14 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
 {
     public string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
     {
-        (TraceKind.Delivered, ObjectRead read) => ExplainRead(record, read),
+        (TraceKind.Sent, ObjectRead read) => ExplainRead(record, read),
         (TraceKind.Sent, LockReply reply) => ExplainLockReply(record, reply),
         (TraceKind.Delivered, WriteRecord { Record: CommitBackup backup }) =>
             $"{record.Node} gets the new value of {ListKeys(backup.Changes)}.",
         (TraceKind.Delivered, WriteRecord { Record: CommitPrimary }) =>
-            $"{record.Peer}'s commit record reaches {record.Node}.",
+            $"{record.Peer}'s “commit” reaches {record.Node}.",
         (TraceKind.Dropped, WriteRecord { Record: CommitPrimary }) =>
-            $"The commit record is lost on its way to {record.Node}.",
+            $"The “commit” is lost on its way to {record.Node}.",
         (TraceKind.Delivered, Decisions decisions) => ExplainRecovery(record, decisions),
         _ => ExplainEvent(record),
     };
@@ -33,7 +33,7 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
 
     private string? ExplainRead(TraceRecord record, ObjectRead read)
     {
-        var (client, key, value) = (record.Node, read.Key, read.Object.Value);
+        var (client, key, value) = (record.Peer, read.Key, read.Object.Value);
         var isLocked = read.Object.LockedBy is not null;
         var previous = FindArrivals<ObjectRead>(record, client).LastOrDefault(earlier => earlier.Key == key);
         if (previous is not null)
@@ -57,8 +57,9 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
         var request = FindLockRequests(record, reply.Transaction, record.Node).FirstOrDefault();
         if (request is null) return null;
 
-        var action = reply.IsLocked ? "locks" : "refuses to lock";
-        return $"{record.Node} {action} {ListKeys(request.Changes)} for {record.Peer}.";
+        var keys = ListKeys(request.Changes);
+        if (reply.IsLocked) return $"{record.Node} locks {keys} for {record.Peer}.";
+        return $"{record.Node} refuses to lock {keys} for {record.Peer}: {reply.Refusal}.";
     }
 
     private string? ExplainRecovery(TraceRecord record, Decisions decisions)
@@ -77,8 +78,8 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
         {
             var name = reports.Key;
             var hasOnlyLocks = !reports.Any(known => known.IsCommitted || known.IsBackedUp);
-            if (decisions.Transactions[name] is not null) return $"Recovery commits {name}.";
-            return hasOnlyLocks ? $"Recovery finds only LOCK, so it aborts {name}." : $"Recovery aborts {name}.";
+            if (decisions.Transactions[name] is not null) return $"The manager's recovery commits {name}.";
+            return $"The manager's recovery {(hasOnlyLocks ? "finds only LOCK, so it " : "")}aborts {name}.";
         }
     }
 
