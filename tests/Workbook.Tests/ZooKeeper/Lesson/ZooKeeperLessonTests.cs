@@ -34,7 +34,7 @@ public sealed class ZooKeeperLessonTests
         var run = CutOffCoordinator(2.Seconds(), isFenced: true);
 
         Assert.Null(run.Message);
-        Assert.Contains("The file server has seen a higher epoch, and refuses c1's write.", ListCaptions(run));
+        Assert.Contains("refuses a write of c1", string.Join(' ', ListCaptions(run)), StringComparison.Ordinal);
     }
 
     [Fact]

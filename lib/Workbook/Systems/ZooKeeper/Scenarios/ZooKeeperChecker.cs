@@ -252,10 +252,10 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
         var before = ZnodeAt(path, long.MaxValue);
         return transaction switch
         {
-            CreateTxn when before is not null => $"Two clients are told that they created {path}",
+            CreateTxn when before is not null => $"Two creates of {path} succeed",
             SetDataTxn set when before?.Version != set.Version - 1 =>
                 $"{path} went from version {before?.Version} to {set.Version}",
-            DeleteTxn when before is null => $"Two clients are told that they deleted {path}",
+            DeleteTxn when before is null => $"Two deletes of {path} succeed",
             _ => null,
         };
     }

@@ -62,6 +62,8 @@ internal static class ZooKeeperExplanation
         (TraceKind.Delivered, Forward { Request: Create }) when !keepsOrder =>
             "s1 does not wait for the missing write. It executes the other three, "
                 + "so it creates /ready again while /f2 is still old.",
+        (TraceKind.Delivered, Forward { Request: Create }) =>
+            "c1's request to create /ready reaches s1, which holds it until the write of /f2 has arrived.",
         (TraceKind.Delivered, Notification { Kind: EventKind.Deleted }) =>
             "c2's watch fires, so c2 starts over. It will trust the parts as soon as it finds /ready again.",
         _ => keepsOrder ? ExplainWrite(record) : null,
@@ -74,8 +76,11 @@ internal static class ZooKeeperExplanation
         ZooKeeperReply { Error: ErrorCode.NodeExists } => $"{record.Node} hears that the znode already exists.",
         Notification { Kind: EventKind.Deleted } => ExplainRead(record),
         Expired => $"{record.Node} learns that its session has ended.",
-        WriteFile write => $"{record.Peer}'s write reaches the file server, with epoch {write.Epoch}.",
-        FileReply { IsOk: false } => $"The file server has seen a higher epoch, and refuses {record.Node}'s write.",
+        ZooKeeperReply { IsOk: false } reply => $"{record.Node}'s request fails: {reply.Error}.",
+        WriteFile write => IsRefused(record, run)
+            ? $"The file server has seen a higher epoch than {write.Epoch}, and refuses a write of {record.Peer}."
+            : $"The file server accepts a write of {record.Peer}, with epoch {write.Epoch}.",
+        _ when record.Event is NodeCrashed => $"{record.Node} crashes.",
         _ when record.Event is SessionTimedOut timeout =>
             $"{record.Node} no longer hears from {FindOwner(run, timeout.Session)}, and ends its session.",
         _ => ExplainWrite(record),
@@ -159,6 +164,13 @@ internal static class ZooKeeperExplanation
         _ when record.Event is SessionTimedOut => "The leader ends c2's session, which deletes c2's znode.",
         _ => null,
     };
+
+    /// <summary>The file server answers at once, so its next reply belongs to this write.</summary>
+    private static bool IsRefused(TraceRecord write, Simulation run) => run.Trace.Records
+        .Where(later => later.Index > write.Index && later.Kind == TraceKind.Sent)
+        .Select(ContentOf)
+        .OfType<FileReply>()
+        .FirstOrDefault() is { IsOk: false };
 
     /// <summary>A session's client. The trace names it even if that client is down.</summary>
     private static string FindOwner(Simulation run, long session) => run.Trace.Records
