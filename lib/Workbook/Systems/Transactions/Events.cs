@@ -8,6 +8,12 @@ internal sealed record LockAwaited(string Transaction, string Holder, string Key
     public override string Text => $"makes {Transaction} wait: {Holder} holds {Key}";
 }
 
+/// <summary>A server gives up on a transaction that has not voted, and has been silent.</summary>
+internal sealed record IdleWorkDropped(string Transaction) : TraceEvent
+{
+    public override string Text => $"drops {Transaction}, which was idle too long, and releases its locks";
+}
+
 /// <summary>A rule is off: the coordinator's decision will not survive a crash.</summary>
 internal sealed record DecisionKeptInMemory(string Transaction) : TraceEvent
 {

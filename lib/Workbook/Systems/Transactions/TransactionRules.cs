@@ -24,7 +24,8 @@ public sealed partial record TransactionRules
 
     /// <summary>
     /// A transaction aborts when it has waited too long for a lock (L11). Otherwise transactions
-    /// wait for each other forever.
+    /// wait for each other until a server drops one of them as idle
+    /// (<see cref="TransactionOptions.IdleTimeout"/>).
     /// </summary>
     public bool BreakDeadlocks { get; init; } = true;
 

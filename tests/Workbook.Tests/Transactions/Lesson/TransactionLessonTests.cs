@@ -35,7 +35,7 @@ public sealed class TransactionLessonTests
     {
         var bank = new TransactionCluster(replicas: replicas).RunUntilLeaders();
         var coordinator = bank.LeaderOf("tc")!.Value;
-        bank.Do("c1", client => client.Run(TransactionStories.Transfer)).RunUntilPrepared("B");
+        bank.Start("c1", TransactionStories.Transfer).RunUntilPrepared("B");
         bank.Crash(coordinator).RestartAfter(coordinator, 5.Seconds());
 
         Assert.Null(bank.LeaderOf("tc"));
@@ -53,7 +53,7 @@ public sealed class TransactionLessonTests
             await transaction.Get("u");
             hasRead = true;
         }));
-        bank.Do("c1", client => client.Run(TransactionStories.Transfer)).RunUntilPrepared("A").Crash("tc");
+        bank.Start("c1", TransactionStories.Transfer).RunUntilPrepared("A").Crash("tc");
         bank.RunFor(30.Milliseconds());
 
         Assert.True(hasRead);
@@ -134,7 +134,7 @@ public sealed class TransactionLessonTests
     private static string RunWithCrash(string machine, TimeSpan moment, TimeSpan downtime)
     {
         var bank = new TransactionCluster();
-        bank.Do("c1", client => client.RunOnce(TransactionStories.Transfer)).RunFor(moment);
+        bank.Start("c1", TransactionStories.Transfer, retries: false).RunFor(moment);
         bank.Crash(machine).RunFor(downtime).Restart(machine).RunFor(1.Seconds());
         return $"{bank.StoredBalanceOf("x")} and {bank.StoredBalanceOf("y")}";
     }
@@ -143,7 +143,7 @@ public sealed class TransactionLessonTests
     {
         var bank = new TransactionCluster(rules: new() { HoldLocksToEnd = keepsLocks });
         var total = 0L;
-        bank.Do("c1", client => client.Run(TransactionStories.Transfer)).RunFor(moment);
+        bank.Start("c1", TransactionStories.Transfer).RunFor(moment);
         bank.Transact("audit", async audit => total = await audit.Get("x") + await audit.Get("y"), "c2");
         return total;
     }

@@ -41,7 +41,8 @@ internal static class TransactionDiagrams
 
     private static string? ExplainStep(TraceRecord record) => (record.Kind, record.Message) switch
     {
-        (TraceKind.Note, _) when record.Event is LockAwaited => $"{record.Node} {record.Text}.",
+        (TraceKind.Note, _) when record.Event is LockAwaited or IdleWorkDropped => $"{record.Node} {record.Text}.",
+        (TraceKind.Sent, Ended) => $"{Describe(record.Message, record.Node, record.Peer)}.",
         (TraceKind.Sent, Executed or Refused) => $"{Describe(record.Message, record.Node, record.Peer)}.",
         _ => null,
     };
@@ -61,7 +62,7 @@ internal static class TransactionDiagrams
                 $"{node} logs “commit {commit.Transaction}”, which is the commit point. Then it tells the others.",
             (TraceKind.Sent, Decide commit) => $"{node} says “commit {commit.Transaction}”, but does not log it.",
             (TraceKind.Sent, Inquire) => $"{node} has heard no decision, so it asks.",
-            (TraceKind.Sent, Acknowledged) => $"{node} obeys the decision, releases any locks, and acknowledges.",
+            (TraceKind.Sent, Acknowledged) => $"{node} acknowledges the decision, and holds no more locks for it.",
             _ => null,
         };
     }
