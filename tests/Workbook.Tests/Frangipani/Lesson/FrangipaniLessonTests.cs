@@ -81,7 +81,7 @@ public sealed class FrangipaniLessonTests
         var fs = new FrangipaniCluster(workstations: 3);
         fs.Create("photos/f", "ws1").Sync("ws1").Write("photos/f", "old", "ws1");
         fs.Cut("ws1", "locks").SlowOneWay("ws1", "petal", seconds.Seconds());
-        fs.RunFor(14.Seconds()).Ask("ws1", "save");
+        fs.RunFor(14.Seconds()).StartSync("ws1");
         fs.Write("photos/f", "new", "ws2").Sync("ws2").RunFor(seconds.Seconds());
         Assert.Equal(text, fs.Read("photos/f", "ws3"));
     }
@@ -106,13 +106,14 @@ public sealed class FrangipaniLessonTests
     /// <summary>ws1 has created a file, and has just sent its directory to Petal.</summary>
     private static FrangipaniCluster BeginSave(bool logsFirst) =>
         new FrangipaniCluster(workstations: 2, rules: new() { LogBeforeMetadata = logsFirst })
-            .Create("photos/f", "ws1").DrawStepsFromNow().Ask("ws1", "save").RunUntilSent<WriteBlock>();
+            .Create("photos/f", "ws1").DrawStepsFromNow().StartSync("ws1").RunUntilSent<WriteBlock>();
 
     private static TimeSpan MeasureEditTime(int workstations, bool isShared)
     {
         var fs = new FrangipaniCluster(workstations);
         foreach (var name in fs.Workstations) fs.Create($"photos/{name}", name);
-        return fs.Time(() => fs.DoOnAllAndWait(EditFile));
+        foreach (var name in fs.Workstations) fs.Do(name, EditFile);
+        return fs.Time(() => fs.RunUntilDone());
 
         async Task EditFile(Workstation workstation)
         {

@@ -23,25 +23,35 @@ internal static class FrangipaniDiagrams
     };
 
     /// <summary>The caption of a step in a scripted run; null for a routine event.</summary>
-    public static string? ExplainStep(TraceRecord record) => record switch
+    public static string? ExplainStep(TraceRecord record, Simulation run) => record switch
     {
         { Event: NodeCrashed } => $"{NameOf(record.Node)} crashes.",
         { Event: DirectoryListed or FileRead or FileTakenOut or FirstLockTaken or AssumedDead or LeaseLost } =>
             $"{NameOf(record.Node)} {record.Text}.",
+        { Kind: TraceKind.Sent, Message: Released } => ExplainRelease(record, run),
         { Kind: TraceKind.Sent } => ExplainMessage(record.Message, record.Node, record.Peer),
         _ => null,
     };
 
+    private static string ExplainRelease(TraceRecord release, Simulation run)
+    {
+        var lastRevoke = run.Trace.Records.TakeWhile(earlier => earlier.Index < release.Index)
+            .Where(earlier => earlier.Kind == TraceKind.Delivered && earlier.Node == release.Node)
+            .Select(earlier => earlier.Message)
+            .OfType<Revoke>()
+            .Last();
+        return $"{release.Node} releases the lock on {Inode.NameOf(lastRevoke.Lock)}.";
+    }
+
     private static string? ExplainMessage(Message? message, NodeId from, NodeId to) => message switch
     {
         Revoke revoke => $"The lock server revokes {to}'s lock on {Inode.NameOf(revoke.Lock)}.",
-        Released => $"{from} releases the lock.",
         WriteLog => $"{from} writes its log to Petal.",
         WriteBlock { Inode: { Names: not null } block } =>
             $"{from} writes the directory {Inode.NameOf(block.Number)}, which now lists {block.DescribeContents()}.",
         WriteBlock { Inode.Text: "" } => $"{from} writes the file's i-node.",
         WriteBlock write => $"{from} writes {write.Inode.DescribeContents()} back to Petal.",
-        LogRead { Records: [] } => $"{to} finds the dead workstation's log empty, so it can repair nothing.",
+        LogRead { Records: [] } => $"{to} finds the dead workstation's log empty, so it has nothing to replay.",
         LogRead => $"{to} gets the dead workstation's log, and replays it.",
         _ => null,
     };
