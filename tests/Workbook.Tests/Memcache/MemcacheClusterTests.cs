@@ -54,15 +54,39 @@ public sealed class MemcacheClusterTests
     public void A_reload_after_the_lag_needs_no_marker() => Assert.Null(Reload(2.Seconds(), hasMarkers: false).Message);
 
     [Fact]
-    public void Each_delete_gets_a_caption_of_its_own()
+    public void A_repeated_delete_gets_a_caption_of_its_own()
     {
         var site = new MemcacheCluster().DrawStepsFromNow("c1", "X", "west");
 
         site.Write("k", "cat").Write("k", "dog").RunFor(50.Milliseconds());
 
         var captions = string.Join("\n", site.SpaceTime().Callouts);
-        Assert.Contains("second delete reaches X", captions, StringComparison.Ordinal);
+        Assert.Contains("deletes in X again", captions, StringComparison.Ordinal);
         Assert.DoesNotContain("reaches Y", captions, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0.04)]
+    [InlineData(5)]
+    public void A_replaced_value_is_found_stale_however_slow_it_is(double seconds)
+    {
+        var run = new MemcacheCluster(rules: new() { DeleteRatherThanSet = false }).Play(site =>
+        {
+            site.SlowOneWay("c1", "X", seconds.Seconds()).Do("c1", server => server.Write("k", "dog"));
+            site.RunFor(5.Milliseconds()).Write("k", "owl", "c2").Quiesce();
+        });
+
+        Assert.Equal(MemcacheCluster.Convergence.Name, run.Property);
+    }
+
+    [Fact]
+    public void A_web_server_that_a_script_uses_gets_a_line()
+    {
+        var site = new MemcacheCluster().DrawStepsFromNow("c1", "X", "west");
+
+        site.Write("k", "cat", "c2");
+
+        Assert.Contains("c2", site.SpaceTime().Nodes);
     }
 
     private static ScenarioRun Reload(TimeSpan after, bool hasMarkers) =>

@@ -38,6 +38,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     private readonly AnswerLedger _answers = new();
     private readonly TimeSpan _gutterFor;
     private readonly TimeSpan _lag;
+    private bool _drawsSteps;
 
     /// <summary>Boots databases, caches and web servers c1, c2…, at virtual time 0.</summary>
     /// <param name="webServers">The number of web servers per cluster.</param>
@@ -143,12 +144,13 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// Starts a script on a web server. The script continues as the run advances.
     /// </summary>
     /// <exception cref="InvalidOperationException">You have crashed its machine.</exception>
-    public MemcacheCluster Do(NodeId webServer, Func<WebServer, Task> script) => StartScript(webServer, script);
+    public MemcacheCluster Do(NodeId webServer, Func<WebServer, Task> script) =>
+        StartScript(EnsureLane(webServer), script);
 
     /// <summary>Starts a script on a web server, and runs until the script ends.</summary>
     /// <exception cref="TimeoutException">The script did not end in time.</exception>
     public MemcacheCluster DoAndWait(NodeId webServer, Func<WebServer, Task> script) =>
-        TryRunScript(webServer, script, ScriptTimeout)
+        TryRunScript(EnsureLane(webServer), script, ScriptTimeout)
             ? this
             : throw new TimeoutException(
                 $"{webServer} has not ended in {ScriptTimeout.TotalSeconds:0} s: is the database down?");
@@ -173,10 +175,15 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// </summary>
     /// <param name="perSecond">The number of reads per second, from 1 to 100,000.</param>
     /// <param name="during">The virtual time for which readers keep arriving.</param>
-    /// <exception cref="ArgumentException">The rate is out of range.</exception>
+    /// <exception cref="ArgumentException">The rate is out of range, or there would be over 2,000
+    /// reads.</exception>
     public MemcacheCluster ReadSteadily(string key, int perSecond, TimeSpan during)
     {
         if (perSecond is < 1 or > 100_000) throw new ArgumentException("Give 1 to 100,000 reads per second.");
+
+        // Each waiting reader keeps asking, so the work grows with the square of the crowd.
+        if (perSecond * during.TotalSeconds > 2_000)
+            throw new ArgumentException("A crowd has at most 2,000 reads: lower the rate, or shorten the time.");
 
         var gap = 1.Seconds() / perSecond;
         for (var elapsed = TimeSpan.Zero; elapsed < during; elapsed += gap)
@@ -190,11 +197,14 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
 
     /// <summary>
     /// Makes pictures of this run start here, with a numbered caption for each step that moves or
-    /// deletes a value.
+    /// deletes a value. A web server that you use later gets a line, too.
     /// </summary>
     /// <param name="nodes">The nodes that pictures show; all by default.</param>
-    public MemcacheCluster DrawStepsFromNow(params NodeId[] nodes) =>
-        DrawFromNow(nodes).Explain(record => MemcacheDiagrams.ExplainStep(record, Run));
+    public MemcacheCluster DrawStepsFromNow(params NodeId[] nodes)
+    {
+        _drawsSteps = true;
+        return DrawFromNow(nodes).Explain(record => MemcacheDiagrams.ExplainStep(record, Run));
+    }
 
     /// <summary>One line per cache that is up.</summary>
     public override string ToString() =>
@@ -211,6 +221,10 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
 
         // The gutter's values expire by then, unless that rule is off.
         RunFor(2 * _gutterFor).AwaitAgreement();
+
+        // A slow link may still carry an old value, although its sender has finished.
+        while (!Run.IsTruncated && Run.ListInFlight().Exists(delivery => delivery.Message is Fill or Replace))
+            RunFor(100.Milliseconds()).AwaitAgreement();
 
         // The base class adds final reads. Scripts do their own, and leave Run.Requests empty.
         if (Run.Requests.Count > 0) base.Quiesce().AwaitAgreement();
@@ -254,6 +268,15 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     {
         var value = await server.Read("k");
         return $"k = {value}";
+    }
+
+    /// <summary>Adds a web server to the picture of the steps, and returns its name.</summary>
+    private NodeId EnsureLane(NodeId webServer)
+    {
+        var lanes = Run.View.Nodes;
+        var isMissing = _drawsSteps && lanes.Count > 0 && !lanes.Contains(webServer.Name);
+        if (isMissing) Run.View = Run.View with { Nodes = [.. lanes, Run[webServer].Id.Name] };
+        return webServer;
     }
 
     private Violation? CheckOwnWrites()

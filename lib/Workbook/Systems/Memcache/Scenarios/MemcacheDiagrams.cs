@@ -47,19 +47,14 @@ internal static class MemcacheDiagrams
 
         bool IsDrawn(NodeId name) => run.View.Nodes.Count == 0 || run.View.Nodes.Contains(name.Name);
 
-        // A picture uses each sentence only once, so a later delete needs a sentence of its own.
+        // A picture uses each sentence only once, so all later deletes share one caption.
         string ExplainDelete()
         {
             var isFromDatabase = peer == MemcacheCluster.West || peer == MemcacheCluster.East;
             var sender = isFromDatabase ? "McSqueal" : peer.Name;
             var earlierCount = ListEarlierArrivals()
                 .Count(earlier => earlier.Message is Delete && earlier.Time.SinceStart >= run.View.StartTime);
-            return earlierCount switch
-            {
-                0 => $"{sender}'s delete reaches {node}.",
-                1 => $"{sender}'s second delete reaches {node}.",
-                _ => $"{sender}'s delete number {earlierCount + 1} reaches {node}.",
-            };
+            return earlierCount == 0 ? $"{sender}'s delete reaches {node}." : $"{sender} deletes in {node} again.";
         }
 
         // A cache answers a fill at once, so its answer belongs to the last fill that has arrived.
