@@ -77,6 +77,16 @@ public sealed class FtLessonTests
         Assert.Contains(caption, result.SpaceTime().ToText());
     }
 
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "One live server")]
+    public void A_split_brain_fails_a_run_although_no_client_has_seen_it(bool asksDisk, string? property)
+    {
+        var result = PlayHomework(new() { TestAndSet = asksDisk }, pair => pair.Cut("s1", "s2").RunFor(2.Seconds()));
+
+        Assert.Equal(property, result.Property);
+    }
+
     private static ScenarioRun PlayHomework(FtRules rules, Action<FtCluster> moves) =>
         new FtCluster(Programs.Homework, rules: rules, clients: 1)
             .RunFor(44.Milliseconds())

@@ -25,6 +25,8 @@ public static class FtDiagrams
     {
         var sides = FindSides(pair);
         var end = sides.Min(side => side.LastInstruction);
+        if (end == 0) throw new ArgumentException("The backup has replayed nothing yet: let more time pass.");
+
         var start = first ?? FindFirstPacket(sides, before: end);
         if (start > end)
             throw new ArgumentException($"Both machines have executed {end:N0} instructions; begin before that.");
