@@ -188,9 +188,22 @@ public static class ChartExtensions
         return chart;
     }
 
-    /// <summary>Sets attributes of the layout, such as <c>new { bargap = 0.1 }</c>.</summary>
-    public static GenericChart WithLayoutStyle(this GenericChart chart, object attributes) =>
-        Plotly.NET.Chart.withLayout(SetAttributes(new Plotly.NET.Layout(), attributes)).Invoke(chart);
+    /// <summary>
+    /// Sets attributes of the layout, such as <c>new { yaxis = new { type = "log" } }</c>. An axis
+    /// keeps its title and its other attributes.
+    /// </summary>
+    public static GenericChart WithLayoutStyle(this GenericChart chart, object attributes)
+    {
+        var layout = new Plotly.NET.Layout();
+        foreach (var attribute in attributes.GetType().GetProperties())
+        {
+            var value = attribute.GetValue(attributes);
+            if (attribute.Name is "xaxis" or "yaxis" && value is not null) chart = chart.WithAxis(attribute.Name, value);
+            else layout.SetProperty(attribute.Name, value);
+        }
+
+        return Plotly.NET.Chart.withLayout(layout).Invoke(chart);
+    }
 
     /// <summary>Colors a line, and writes its name beside it instead of in the legend.</summary>
     /// <param name="line">A chart with one line.</param>
