@@ -68,7 +68,9 @@ internal sealed class CellHelp(CellEngine engine)
         var imports = model.SyntaxTree.GetCompilationUnitRoot().ListDirectives()
             .Where(line => CellImports.FindPath(line) is not null).ToList();
         var areAllNamesKnown = imports.Count == 0 && _earlierCells.All(earlier => earlier.Cell is not null);
-        var problems = model.GetDiagnostics()
+        var diagnostics = model.GetDiagnostics();
+        CellEngine.ReportMissingAssemblies(model.Compilation, diagnostics);
+        var problems = diagnostics
             .Where(problem => !imports.Exists(line => line.FullSpan.Contains(problem.Location.SourceSpan)))
             .Where(problem => problem.Severity == DiagnosticSeverity.Error || ShownWarningIds.Contains(problem.Id))
             .Where(problem => areAllNamesKnown || !CompilerErrors.IsUnknownName(problem))

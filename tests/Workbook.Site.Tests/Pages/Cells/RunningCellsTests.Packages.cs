@@ -128,6 +128,19 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
+    [Fact]
+    public async Task A_library_call_that_returns_a_chart_fetches_the_charts()
+    {
+        await using var open = await OpenAsync("13-spanner.html");
+        var cell = await CellOnPage.OpenAsync(open.Page, "store");
+        Assert.DoesNotContain("charts", PacksOf(await FetchedAsync(open.Page)));
+
+        await cell.WriteAsync("ChartExtensions.Histogram(new[] { 1, 2, 2 })");
+        await cell.Run.ClickAsync();
+
+        await Expect(cell.Output.Locator("div.plot[data-drawn]")).ToHaveCountAsync(1, new() { Timeout = Timeout.Timeout });
+    }
+
     /// <summary>The text of a cell's first output, or the text alternative of its chart.</summary>
     private static Task<string> WordsAsync(CellOnPage cell) => cell.Output.EvaluateAsync<string>(
         "output => output.querySelector('div.plot')?.getAttribute('aria-label') ?? output.innerText.trim()");

@@ -36,7 +36,7 @@ function createRunner(onEnd) {
   const stagePacks = ["runtime", "library"];
   const timeoutSeconds = 60;
   // The packs with the library's packages, and the words in code or in a stage's question that call
-  // for each. A pack that these words don't foresee is fetched when .NET misses it.
+  // for each. A pack that these words don't foresee is fetched when .NET or the compiler misses it.
   const packagePatterns = Object.entries({
     nbitcoin: /NBitcoin|Workbook\.(Bitcoin|Blockstack|Ethereum|Sundr|Parts\.Keys)/,
     nethereum: /Nethereum|Workbook\.Ethereum/,
