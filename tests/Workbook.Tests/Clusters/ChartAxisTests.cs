@@ -24,6 +24,18 @@ public sealed class ChartAxisTests
         Assert.Null(chart["layout"]!["xaxis"]!["ticksuffix"]);
     }
 
+    [Fact]
+    public void An_axis_keeps_its_style_and_its_title_in_either_order()
+    {
+        var style = new { yaxis = new { type = "log" } };
+        var styledFirst = Chart.Line([1], [2]).WithLayoutStyle(style).WithAxisTitles("x", "y");
+        var titledFirst = Chart.Line([1], [2]).WithAxisTitles("x", "y").WithLayoutStyle(style);
+
+        Assert.All(
+            new[] { styledFirst, titledFirst }.Select(chart => Json(chart)["layout"]!["yaxis"]!),
+            axis => Assert.Equal(("log", "y"), ($"{axis["type"]}", $"{axis["title"]!["text"]}")));
+    }
+
     [Theory]
     [InlineData(30, 30)]
     [InlineData(1000, 100)]
