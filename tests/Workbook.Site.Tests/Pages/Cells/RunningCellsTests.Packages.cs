@@ -33,7 +33,7 @@ public sealed partial class RunningCellsTests
     /// </summary>
     public static TheoryData<string, int> PagesWithPackages => [.. Combinations.Of<(string, int)>(
         usual: [("01-mapreduce.html", 2), ("19-bitcoin.html", 6)],
-        rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 1), ("15-spark.html", 2)])];
+        rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 2), ("15-spark.html", 2)])];
 
     [Theory, HasCombinations]
     [MemberData(nameof(PagesWithPackages))]

@@ -13,18 +13,17 @@ public sealed class KeyValueLessonTests
     [InlineData(ReadMode.Lease)]
     public void A_get_in_a_deposed_leader_is_not_answered(ReadMode reads)
     {
-        var story = KeyValueExamples.DeposedLeader(reads);
+        var story = AskDeposedLeader(KeyValueRules.All, reads);
         Assert.Null(story.Message);
-        Assert.StartsWith("no answer", Assert.Single(story.SometimesReached));
         Assert.Equal(Outcome.Unknown, story.History!.Operations[^1].Outcome);
     }
 
     [Fact]
     public void A_get_in_a_deposed_leader_is_stale_when_nothing_confirms_it()
     {
-        var story = KeyValueExamples.DeposedLeader(confirmGets: false);
+        var story = AskDeposedLeader(KeyValueRules.All with { ConfirmGets = false }, ReadMode.Log);
         Assert.Equal("Linearizability", story.Property);
-        Assert.EndsWith("answered “old”", Assert.Single(story.SometimesReached));
+        Assert.Equal("old", story.History!.Operations[^1].Result);
     }
 
     [Fact]
@@ -58,4 +57,17 @@ public sealed class KeyValueLessonTests
     [Fact]
     public void Three_requests_and_more_are_done_between_two_heartbeats() =>
         Assert.True(ReadCost.MeasureRequestsPerHeartbeat(200) > 3);
+
+    /// <summary>The leader and c1 are cut off, c2 writes at a new leader, and c1 reads.</summary>
+    private static ScenarioRun AskDeposedLeader(KeyValueRules rules, ReadMode reads)
+    {
+        var options = KeyValueOptions.Paper with { Reads = reads, RequestTimeout = 1.Seconds() };
+        return new KeyValueCluster(servers: 3, options: options, rules: rules).Play(store =>
+        {
+            store.RunUntilLeader().Put("x", "old", "c1");
+            store.Partition(store.Leader!.Self, "c1");
+            store.Put("x", "new", "c2");
+            store.Do("c1", client => client.Get("x")).RunUntilDone();
+        });
+    }
 }
