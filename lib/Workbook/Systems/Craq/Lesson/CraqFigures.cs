@@ -28,7 +28,8 @@ public static class CraqFigures
         };
         return figure
             .Curve("CRAQ", servers, craqRates, paper: [59_882, 99_466, 138_833])
-            .Curve("plain chain", servers, plainRates, paper: [20_552, 20_552, 20_552]);
+            .Curve("plain chain", servers, plainRates, paper: [20_552, 20_552, 20_552])
+            .Note("CRAQ", 3, "three times as many");
     }
 
     /// <summary>
@@ -54,7 +55,8 @@ public static class CraqFigures
         return figure
             .Curve("all", writeRates, queryRates, paper: [59_900, 53_000, 48_000, 45_000, 40_000])
             .Curve("with a version query", writeRates, versionQueryRates,
-                paper: [null, 12_000, 20_000, 24_000, 25_000]);
+                paper: [null, 12_000, 20_000, 24_000, 25_000])
+            .Note("all", 250, "almost always dirty");
     }
 
     /// <summary>
@@ -77,7 +79,8 @@ public static class CraqFigures
         };
         return figure
             .Curve("CRAQ, the server nearby", writeRates, nearbyLatencies, paper: [null, null, null, 82, 82])
-            .Curve("plain chain, the tail", writeRates, tailLatencies, paper: [86, 86, 86, 86, 86]);
+            .Curve("plain chain, the tail", writeRates, tailLatencies, paper: [86, 86, 86, 86, 86])
+            .Note("CRAQ, the server nearby", 12.5, "from here on, always dirty");
     }
 
     /// <summary>
