@@ -82,19 +82,18 @@ public sealed class BlockstackLessonTests
 
         Assert.Contains("s8  p5", names.ShowOwners("rtm.id").ToText(), StringComparison.Ordinal);
         Assert.Contains("taken since block", names.Operations.ToText(), StringComparison.Ordinal);
-        Assert.Contains(
-            "taken since block", BlockstackExamples.ClaimTakenName().Operations.ToText(), StringComparison.Ordinal);
+        Assert.Contains("taken since block", ClaimTakenName().Operations.ToText(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_stories_end_as_the_notebook_says()
+    public void Only_the_consensus_hash_stops_half_of_a_swap()
     {
-        Assert.Matches(
-            @"Transfer y.id +\d+ +✓",
-            BlockstackExamples.PlayHalfSwap(BlockstackRules.All with { CheckConsensusHash = false })
-                .Operations.ToText());
-        Assert.Matches(
-            @"Transfer y.id +\d+ +✗ the consensus hash", BlockstackExamples.PlayHalfSwap().Operations.ToText());
+        var withoutHash = SwapAndDoubleSpend(BlockstackRules.All with { CheckConsensusHash = false });
+        var withHash = SwapAndDoubleSpend(BlockstackRules.All);
+
+        Assert.DoesNotContain("Transfer x.id", withoutHash, StringComparison.Ordinal);
+        Assert.Matches(@"Transfer y.id +\d+ +✓", withoutHash);
+        Assert.Matches(@"Transfer y.id\W+\d+\W+✗ the consensus hash", withHash);
     }
 
     [Fact]
@@ -111,12 +110,36 @@ public sealed class BlockstackLessonTests
     [Fact]
     public void A_name_server_reads_the_chain_again_after_a_crash()
     {
-        var names = BlockstackExamples.ClaimTakenName();
+        var names = ClaimTakenName();
         var before = names.ShowOwners("rtm.id").ToText();
         names.Crash("s1").Crash("p2").RunFor(1.Hours());
         Assert.Contains("s2, s3", names.ShowOwners("rtm.id").ToText(), StringComparison.Ordinal);
         names.Restart("s1").Restart("p2").RunBlocks(1);
         Assert.Equal(before, names.ShowOwners("rtm.id").ToText());
         Assert.Single(names.Bitcoin.Names.Select(peer => names.Server(peer).Names.ConsensusHash).Distinct());
+    }
+
+    private static BlockstackCluster ClaimTakenName()
+    {
+        var names = new BlockstackCluster(seed: 7);
+        names.AcquireName("p1", "rtm.id");
+        var preorder = names.Preorder("p5", "rtm.id");
+        var registration = names.RunUntilConfirmed(preorder).Register(preorder);
+        return names.RunUntilConfirmed(registration);
+    }
+
+    private static string SwapAndDoubleSpend(BlockstackRules rules)
+    {
+        var names = new BlockstackCluster(seed: 7, rules, confirmations: 1);
+        var x = names.AcquireName("p1", "x.id");
+        var y = names.AcquireName("p2", "y.id");
+        names.Bitcoin.Rewire("p1", "p2", "p5");
+        names.Partition("p1", "p2");
+        var transfer = names.Transfer(x, to: "p2");
+        names.DoubleSpend(x, via: "p5");
+        names.RunUntilConfirmed(transfer);
+        var inReturn = names.Transfer(y, to: "p1");
+        names.RunFor(1.Hours());
+        return names.Heal().RunBlocks(2).RunUntilConfirmed(inReturn).Operations.ToText();
     }
 }

@@ -3,31 +3,9 @@ using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
-/// <summary>The lecture's questions, each played out in one run.</summary>
+/// <summary>A run in which the name servers follow different rules.</summary>
 public static class BlockstackExamples
 {
-    /// <summary>
-    /// p1 swaps x.id for p2's y.id, and then the block with p1's transfer is dropped.
-    /// </summary>
-    /// <param name="rules">The rules in force. The default is all of them.</param>
-    public static BlockstackCluster PlayHalfSwap(BlockstackRules? rules = null)
-    {
-        var cluster = new BlockstackCluster(seed: 7, rules, confirmations: 1);
-        BlockstackScenarios.SwapNames(cluster);
-        return cluster;
-    }
-
-    /// <summary>p5 pays for a name that p1 already owns, and loses the money.</summary>
-    public static BlockstackCluster ClaimTakenName()
-    {
-        var cluster = new BlockstackCluster(seed: 7);
-        cluster.AcquireName("p1", "rtm.id");
-        var latePreorder = cluster.Preorder("p5", "rtm.id");
-        cluster.RunUntilConfirmed(latePreorder);
-        var registration = cluster.Register(latePreorder);
-        return cluster.RunUntilConfirmed(registration);
-    }
-
     /// <summary>
     /// Server “old” still follows last year's rules, under which names were free and registered in
     /// one step. Somebody registers a name that way.

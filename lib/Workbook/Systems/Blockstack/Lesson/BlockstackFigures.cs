@@ -94,7 +94,7 @@ public static class PatientMiner
         .Line(shares, shares.Select(share => Measure(share)), "measured")
         .Line(shares, shares.Select(share => ComputeChance(share)),
             "its preorder, then its registration: share × share")
-        .Line(shares, shares.Select(share => ComputeChance(share, gap: 12)), "if registrations had to wait 12 blocks");
+        .Line(shares, shares.Select(share => ComputeChance(share, gap: 12)), "with Namecoin's wait of 12 blocks");
 
     private static bool DoesMinerWin(double share, Rng random)
     {

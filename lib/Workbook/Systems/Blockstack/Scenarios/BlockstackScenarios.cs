@@ -200,7 +200,7 @@ public static partial class BlockstackScenarios
         return claim;
     }
 
-    internal static (NameClaim TransferOfX, NameClaim TransferOfY) SwapNames(BlockstackCluster cluster)
+    private static (NameClaim TransferOfX, NameClaim TransferOfY) SwapNames(BlockstackCluster cluster)
     {
         var x = cluster.AcquireName("p1", "x.id");
         var y = cluster.AcquireName("p2", "y.id");
@@ -210,10 +210,7 @@ public static partial class BlockstackScenarios
         cluster.Partition("p1", "p2");
 
         var transferOfX = cluster.Transfer(x, "p2");
-        var wallet = cluster["p1"].Wallet;
-        var doubleSpend = Payment.Spend(x.GetOwnerCoin()).Pay(wallet.Script, Payment.DustLimit / 2).Sign(x.Owner);
-        cluster.LabelsByTxid[doubleSpend.Txid] = "p1 spends the coin";
-        cluster["p5"].Submit(doubleSpend);
+        cluster.DoubleSpend(x, via: "p5");
         AddSwapFrame(cluster, "p1 and p2 are cut off from the other peers, such as p5. p1 transfers x.id to p2, in a "
             + "transaction that spends a coin. But p1 also gives p5 a transaction that spends the same coin.");
 
