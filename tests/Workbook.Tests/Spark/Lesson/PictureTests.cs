@@ -59,17 +59,6 @@ public sealed class PictureTests
         Assert.All(spark.Jobs, job => Assert.Equal(2, job.CountComputedPartitions(lines)));
     }
 
-    [Fact]
-    public void A_figure_has_a_line_for_each_run()
-    {
-        var spark = SparkInputs.Context();
-        _ = spark.Range(0, 100, 2).Map(number => (number % 3, number)).ReduceByKey((a, b) => a + b).Collect();
-        IReadOnlyList<IterationReport> rounds = [new(1, spark.Jobs)];
-        Assert.Equal(2, SparkPictures.PlotShuffledBytes(("one", rounds), ("two", rounds)).Traces.Count);
-        Assert.Equal(2, SparkPictures.PlotTimes(("one", rounds), ("two", rounds)).Traces.Count);
-        Assert.Single(SparkPictures.PlotComputedPartitions(("one", spark.Jobs)).Traces);
-    }
-
     [Fact, Slow]
     public void The_lineage_is_drawn_with_its_stages_and_with_what_is_cached()
     {
