@@ -119,6 +119,19 @@ public sealed class BlockstackLessonTests
         Assert.Single(names.Bitcoin.Names.Select(peer => names.Server(peer).Names.ConsensusHash).Distinct());
     }
 
+    [Fact]
+    public void A_wait_for_a_transfer_that_was_spent_twice_says_so()
+    {
+        var names = new BlockstackCluster(seed: 7, confirmations: 1);
+        var claim = names.AcquireName("p1", "x.id");
+        var transfer = names.Partition("p1").Transfer(claim, to: "p2");
+        names.DoubleSpend(claim, via: "p5").RunFor(5.Hours()).Heal().RunFor(2.Hours());
+
+        var error = Assert.Throws<TimeoutException>(() => names.RunUntilConfirmed(transfer));
+
+        Assert.Contains("spent twice", error.Message, StringComparison.Ordinal);
+    }
+
     private static BlockstackCluster ClaimTakenName()
     {
         var names = new BlockstackCluster(seed: 7);

@@ -28,7 +28,7 @@ public static partial class BlockstackScenarios
             thiefClaim = TryAllOperations("A thief", thiefClaim, shouldSucceed: false);
             var isUntouched = cluster.Server("p1").Lookup("thief.id") is { ZoneFileHash: "" };
             cluster.Run.Judge(OwnerDecides, isUntouched ? null : "An operation on one name changes another.");
-            cluster.RunUntilConfirmed(cluster.Revoke(thiefClaim with { Name = "free.id" }));
+            cluster.TryToConfirm(cluster.Revoke(thiefClaim with { Name = "free.id" }));
 
             var revokedClaim = TryAllOperations("The owner", registration, shouldSucceed: true);
             TryAllOperations("The revoked name's owner", revokedClaim, shouldSucceed: false);
@@ -57,7 +57,7 @@ public static partial class BlockstackScenarios
                 void CheckEffect(string operation, NameClaim sent, Func<NameRecord> effect)
                 {
                     claim = sent;
-                    cluster.RunUntilConfirmed(claim);
+                    cluster.TryToConfirm(claim);
                     if (shouldSucceed) expected = effect();
 
                     var server = cluster.Server("p1");
@@ -77,8 +77,8 @@ public static partial class BlockstackScenarios
         var claim = cluster.PrepareClaim("p2", "bargain.id");
         var hash = NameOperation.HashClaim(claim.Name, cluster["p2"].Wallet.Script, claim.OwnerScript);
         claim = cluster.Preorder(claim, hash, NameOperation.PriceOf(claim.Name) - 1, Fee);
-        cluster.RunUntilConfirmed(claim);
-        cluster.RunUntilConfirmed(cluster.Register(claim));
+        cluster.TryToConfirm(claim);
+        cluster.TryToConfirm(cluster.Register(claim));
         cluster.Run.Judge(OwnerDecides, HasName(cluster, claim) ? "p2 gets a name without paying its price." : null);
     }
 

@@ -80,8 +80,8 @@ public static partial class BlockstackScenarios
                 cluster.LabelsByTxid.Remove(copy.Txid);
             }
 
-            claim = cluster.RunUntilConfirmed(claim).Register(claim);
-            cluster.RunUntilConfirmed(claim);
+            claim = cluster.TryToConfirm(claim).Register(claim);
+            cluster.TryToConfirm(claim);
             JudgeOwner(cluster, claim, "p1's hash hid nothing, because p5 could guess all of its inputs.");
         });
     }
@@ -100,14 +100,14 @@ public static partial class BlockstackScenarios
             var copy = cluster.Preorder(cluster.PrepareClaim("p5", "any.id"), preorder.NameHash, price: 0, HighFee);
             AddFrame(cluster, "p1 sends a preorder. p5 copies its hash, burns nothing, and offers ten times the fee.");
 
-            claim = cluster.RunUntilConfirmed(copy).RunUntilConfirmed(claim).Register(claim);
-            cluster.RunUntilConfirmed(claim);
+            claim = cluster.TryToConfirm(copy).TryToConfirm(claim).Register(claim);
+            cluster.TryToConfirm(claim);
             AddFrame(cluster, $"p1 registers, and so reveals the name. {DescribeOwner(cluster, "p1")}");
 
             cluster.LabelsByTxid.Clear();
             copy = cluster.Preorder("p5", WantedName);
-            cluster.RunUntilConfirmed(copy);
-            cluster.RunUntilConfirmed(cluster.Register(copy));
+            cluster.TryToConfirm(copy);
+            cluster.TryToConfirm(cluster.Register(copy));
             JudgeOwner(cluster, claim, "p1 has paid first, but the server took p5's unpaid copy for p1's preorder.");
         });
 
@@ -125,7 +125,7 @@ public static partial class BlockstackScenarios
         return cluster.Play(_ =>
         {
             NameClaim[] claims = [cluster.Preorder("p1", WantedName), cluster.Preorder("p5", WantedName)];
-            foreach (var claim in claims) cluster.RunUntilConfirmed(claim);
+            foreach (var claim in claims) cluster.TryToConfirm(claim);
             cluster.Partition("p1", "p2", "p3", "p4");
             AddFrame(cluster, $"p1 and p5 both preorder {WantedName}. The network splits.");
 
@@ -181,7 +181,7 @@ public static partial class BlockstackScenarios
     {
         var isPreordered = cluster.Rules.PreorderFirst;
         var claim = isPreordered ? cluster.Preorder("p1", WantedName) : cluster.PrepareClaim("p1", WantedName);
-        if (isPreordered) cluster.RunUntilConfirmed(claim);
+        if (isPreordered) cluster.TryToConfirm(claim);
         var opening = isPreordered
             ? $"p1 preorders {WantedName}, hidden behind a hash."
             : $"p1 wants the name {WantedName}.";
@@ -196,7 +196,7 @@ public static partial class BlockstackScenarios
         var change = isPreordered ? copy.GetChangeCoin() : null;
         cluster.Register(copy, zoneFile: "", change, HighFee);
         AddFrame(cluster, "p5 claims the same name, and offers the miners ten times the fee.");
-        cluster.RunUntilConfirmed(claim);
+        cluster.TryToConfirm(claim);
         return claim;
     }
 
@@ -214,7 +214,7 @@ public static partial class BlockstackScenarios
         AddSwapFrame(cluster, "p1 and p2 are cut off from the other peers, such as p5. p1 transfers x.id to p2, in a "
             + "transaction that spends a coin. But p1 also gives p5 a transaction that spends the same coin.");
 
-        var transferOfY = cluster.RunUntilConfirmed(transferOfX).Transfer(y, "p1");
+        var transferOfY = cluster.TryToConfirm(transferOfX).Transfer(y, "p1");
         cluster.RunFor(5.Seconds());
         AddSwapFrame(cluster, "p2 sees p1's transfer in a block, and transfers y.id in return.");
 
@@ -393,7 +393,7 @@ public static partial class BlockstackScenarios
         cluster.RunFor(30.Minutes());
         user.Account.PhoneGeneration = 2;
         user.Account.Hub = "gaia2";
-        cluster.RunUntilConfirmed(cluster.Update(claim, user.ZoneFile.ToString()));
+        cluster.TryToConfirm(cluster.Update(claim, user.ZoneFile.ToString()));
         cluster.Ask(user.Self, device => device.PublishProfile(TodoApp));
         cluster.Ask(user.Self, device => device.Save(TodoApp, ItemsFile, list));
 
