@@ -32,8 +32,8 @@ public sealed partial class RunningCellsTests
     /// The rest have only another chart of Plotly.NET, which takes long to start.
     /// </summary>
     public static TheoryData<string, int> PagesWithPackages => [.. Combinations.Of<(string, int)>(
-        usual: [("01-mapreduce.html", 2), ("19-bitcoin.html", 6)],
-        rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 2), ("15-spark.html", 2)])];
+        usual: [("01-mapreduce.html", 5), ("19-bitcoin.html", 7)],
+        rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 2), ("15-spark.html", 7)])];
 
     [Theory, HasCombinations]
     [MemberData(nameof(PagesWithPackages))]
