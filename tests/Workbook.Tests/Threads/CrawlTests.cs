@@ -78,6 +78,20 @@ public sealed class CrawlTests
     }
 
     [Fact]
-    public void Go_before_the_serial_call_fetches_one_page() =>
-        Assert.Contains("Only 1 of 5 pages", ThreadScenarios.GoBeforeSerial(1).Message!, StringComparison.Ordinal);
+    public void Go_before_the_serial_call_fetches_one_page()
+    {
+        var threads = new ThreadGroup(seed: 1);
+        var fetchedPages = new List<string>();
+
+        threads.Run(() => CrawlPage("/"));
+
+        Assert.Equal(["/"], fetchedPages);
+
+        async Task CrawlPage(string page)
+        {
+            await threads.Sleep(100.Milliseconds());
+            fetchedPages.Add(page);
+            foreach (var link in Web.Tutorial.LinksOf(page) ?? []) threads.Go(() => CrawlPage(link));
+        }
+    }
 }

@@ -18,7 +18,7 @@ public static class RpcFigures
     public static Figure DrawDuplicateExecutions(int calls = 2_000)
     {
         var atMostOnce = MeasurePercents(RpcRules.All);
-        var bestEffort = MeasurePercents(RpcRules.All with { FilterDuplicates = false });
+        var bestEffort = MeasurePercents(RpcRules.All with { FilterDuplicates = false }).ToList();
         var lossPercents = LossRates.Select(loss => 100 * loss).ToList();
 
         // A call runs again exactly if its first reply is lost, so we predict the loss rate.
@@ -27,7 +27,8 @@ public static class RpcFigures
             .Scatter(lossPercents, bestEffort, "best effort")
             .Scatter(lossPercents, atMostOnce, "at most once")
             .XAxis("messages lost", "%")
-            .YAxis("calls", "%");
+            .YAxis("calls", "%")
+            .Note(lossPercents[1], bestEffort[1], FormattableString.Invariant($"{bestEffort[1]:0} % of calls"));
 
         IEnumerable<double> MeasurePercents(RpcRules rules) =>
             Explore.Measure(LossRates.Length, point => 100 * MeasureDuplicateShare(LossRates[point], calls, rules));

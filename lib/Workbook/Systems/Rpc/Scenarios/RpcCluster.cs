@@ -39,6 +39,25 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
     /// <summary>A call may wait behind hundreds of its client's slow calls.</summary>
     protected override TimeSpan LivenessTimeout => 5.Minutes();
 
+    /// <summary>Slows the link from a client to the server for a while, and does not wait.</summary>
+    /// <param name="client">The client whose requests are late.</param>
+    /// <param name="by">The extra delay of each request.</param>
+    /// <param name="during">The time from now after which the link is fast again.</param>
+    public RpcCluster SlowRequests(NodeId client, TimeSpan by, TimeSpan during)
+    {
+        SlowOneWay(client, Server, by);
+
+        // Delays add up, so the negative one makes the link fast again.
+        Run.At(Run.Now.SinceStart + during, () => SlowOneWay(client, Server, -by));
+        return this;
+    }
+
+    /// <summary>
+    /// Makes pictures of this run start here, with a caption for each write and each duplicate.
+    /// </summary>
+    public RpcCluster DrawCallsFromNow() =>
+        DrawFromNow([.. Clients, Server]).Explain(record => RpcDiagrams.ExplainCall(Run, record));
+
     /// <summary>The nodes, in one line.</summary>
     public override string ToString() => string.Join(", ", Run.Nodes);
 }

@@ -84,7 +84,12 @@ internal static class RpcDiagrams
         var distinctWrites = records
             .Where(record => record is { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } })
             .DistinctBy(record => record.Message);
-        return executionCount > distinctWrites.Count();
+        var arrivals = records
+            .Where(record => record is { Kind: TraceKind.Delivered, Message: RpcRequest })
+            .Select(record => record.Message)
+            .ToList();
+        var isLatestACopy = arrivals.Count(request => request == arrivals[^1]) > 1;
+        return isLatestACopy && executionCount > distinctWrites.Count();
     }
 
     private static long? FindLatestCallNumber(Simulation run, TraceRecord record)

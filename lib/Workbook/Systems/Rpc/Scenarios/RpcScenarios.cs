@@ -53,11 +53,7 @@ public static class RpcScenarios
         var store = new RpcCluster(clients: 1, schedule, rules);
         return PlayScript(store, rules, "An old put overwrites a newer one", expected: "20", () =>
         {
-            var extraDelay = 240.Milliseconds();
-            store.SlowOneWay("c1", RpcCluster.Server, extraDelay);
-
-            // Delays add up, so the negative one makes the link fast again before c1 retries.
-            store.Run.At(50.Milliseconds(), () => store.SlowOneWay("c1", RpcCluster.Server, -extraDelay));
+            store.SlowRequests("c1", by: 240.Milliseconds(), during: 50.Milliseconds());
             store.Put("k", "10").Put("k", "20").RunFor(150.Milliseconds());
         });
     }
@@ -176,8 +172,7 @@ public static class RpcScenarios
         RpcCluster store, RpcRules? rules, string headline, string expected, Action sendWrites)
     {
         string? actual = null;
-        store.DrawFromNow([.. store.Clients, RpcCluster.Server]);
-        store.Explain(record => RpcDiagrams.ExplainCall(store.Run, record));
+        store.DrawCallsFromNow();
         var result = store.Play(_ =>
         {
             sendWrites();

@@ -94,30 +94,6 @@ public static partial class ThreadScenarios
     }
 
     /// <summary>
-    /// The serial crawler with <c>go</c> before its recursive call. Nothing waits for the new
-    /// threads, so the main thread ends after the first page.
-    /// </summary>
-    /// <param name="schedule">The schedule of the run, or just a seed.</param>
-    public static ScenarioRun GoBeforeSerial(Schedule schedule)
-    {
-        var threads = new ThreadGroup(schedule);
-        var fetchedPages = new HashSet<string>();
-        return threads.Play(ThreadProperties.EachPageOnce, CheckPageCount, () => CrawlPage("/"));
-
-        string? CheckPageCount() => fetchedPages.Count < 5
-            ? $"Only {fetchedPages.Count} of 5 pages were fetched when the main thread ended the program."
-            : null;
-
-        async Task CrawlPage(string url)
-        {
-            if (fetchedPages.Contains(url)) return;
-            await threads.Sleep(100.Milliseconds());
-            fetchedPages.Add(url);
-            foreach (var link in Web.Tutorial.LinksOf(url) ?? []) threads.Go($"{url}→{link}", () => CrawlPage(link));
-        }
-    }
-
-    /// <summary>
     /// Two threads each wait for an item from a queue, and a third thread adds two items.
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
