@@ -1,3 +1,4 @@
+using System.Text;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -71,6 +72,11 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             + $"and checksum; this one has {bytes.Length}. Make several of it, or write it at an offset.";
         return Task.FromResult<Message>(new Refused(GfsError.Never, reason));
     }
+
+    /// <summary>Writes text at an offset, as UTF-8.</summary>
+    /// <inheritdoc cref="Write(string, long, byte[])"/>
+    public Task<Message> Write(string file, long offset, string text) =>
+        Write(file, offset, Encoding.UTF8.GetBytes(text));
 
     /// <summary>
     /// Writes at an offset in a file. A write that is long, or crosses the end of a chunk, becomes

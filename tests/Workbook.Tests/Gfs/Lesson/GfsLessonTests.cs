@@ -1,4 +1,5 @@
 using Workbook.Gfs;
+using Workbook.Sim;
 
 namespace Workbook.Tests.Gfs;
 
@@ -10,18 +11,50 @@ public sealed class GfsLessonTests
     [InlineData(3)]
     public void Two_appends_at_once_are_both_there_in_the_same_order_everywhere(ulong seed)
     {
-        var gfs = GfsExamples.RunTwoAppends(seed);
-        Assert.Equal(["a", "b"], gfs.ReadRecords("/log").TakeLast(2).Order(StringComparer.Ordinal));
+        var gfs = new GfsCluster(chunkservers: 3, seed: seed);
+        gfs.Do("c1", client => client.Append("/log", "a"));
+        gfs.Do("c2", client => client.Append("/log", "b"));
+        gfs.RunUntilDone();
+        Assert.Equal(["a", "b"], gfs.ReadRecords("/log").Order(StringComparer.Ordinal));
         Assert.Single(gfs.CopiesOf("/log").Select(copy => copy.Content).Distinct());
     }
 
     [Fact]
     public void Two_long_writes_leave_a_mixture_that_is_the_same_everywhere()
     {
-        var ends = Enumerable.Range(1, 20).Select(seed => GfsExamples.RunTwoLongWrites((ulong)seed).CopiesOf("/file"))
+        var ends = Enumerable.Range(1, 20).Select(seed => RunTwoLongWrites((ulong)seed).CopiesOf("/file"))
             .Select(copies => copies.Select(copy => copy.Content).Distinct().ToList()).ToList();
         Assert.All(ends, end => Assert.Single(end));
         Assert.Contains(ends, end => end[0].Contains('A') && end[0].Contains('B'));
+    }
+
+    [Fact]
+    public void A_held_write_leaves_a_hole_at_its_secondary_and_a_duplicate_elsewhere()
+    {
+        var gfs = new GfsCluster(chunkservers: 3, seed: 1);
+        gfs.Append("/log", "a");
+        var secondary = gfs.SecondaryOf("/log");
+        var primary = gfs.PrimaryOf("/log")!.Value;
+        gfs.HoldNextWrite(to: secondary);
+        gfs.Append("/log", "b");
+
+        Assert.Equal(["a", "b"], gfs.SetNearest("c1", secondary).ReadRecords("/log", "c1", filter: false));
+        Assert.Equal(["a", "b", "b"], gfs.SetNearest("c2", primary).ReadRecords("/log", "c2", filter: false));
+    }
+
+    [Fact]
+    public void A_move_that_needs_a_chunkserver_refuses_another_node()
+    {
+        Assert.Throws<ArgumentException>(() => new GfsCluster().HoldNextWrite(to: "master"));
+        Assert.Throws<ArgumentException>(() => new GfsCluster().SetNearest("c1", "s9"));
+    }
+
+    [Fact]
+    public void A_file_on_one_server_has_no_secondary()
+    {
+        var gfs = new GfsCluster(chunkservers: 1);
+        gfs.Append("/log", "a");
+        Assert.Throws<InvalidOperationException>(() => gfs.SecondaryOf("/log"));
     }
 
     [Fact]
@@ -52,7 +85,20 @@ public sealed class GfsLessonTests
     }
 
     [Fact]
+    public void A_plot_needs_a_client() => Assert.Throws<ArgumentException>(() => GfsFigures.PlotReads(clients: 0));
+
+    [Fact]
     public void A_missing_file_has_no_copies() =>
         Assert.Contains(
             "/none", Assert.Throws<FileNotFoundException>(() => new GfsCluster().CopiesOf("/none")).Message);
+
+    private static GfsCluster RunTwoLongWrites(ulong seed)
+    {
+        var gfs = new GfsCluster(chunkservers: 3, seed: seed, options: new GfsOptions { MaxWriteSize = 3 });
+        gfs.Write("/file", 0, "---------", "c1");
+        gfs.Write("/file", 0, "---------", "c2");
+        gfs.Do("c1", client => client.Write("/file", 0, "AAAAAAAAA"));
+        gfs.Do("c2", client => client.Write("/file", 0, "BBBBBBBBB"));
+        return gfs.RunUntilDone();
+    }
 }

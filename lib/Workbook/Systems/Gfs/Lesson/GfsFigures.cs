@@ -16,11 +16,11 @@ public static class GfsFigures
 
     private const string Paper = "GFS (SOSP 2003)";
     private const int MachinesPerSwitch = 16;
+    private const int MaxClients = 200;
 
     // Links have numbers. The one between the two switches comes first, and then an uplink and a
     // downlink per machine. The servers are machines 0 to 15, and the clients follow.
     private const int SwitchLink = 0;
-    private const int LinkCount = 1 + (2 * 2 * MachinesPerSwitch);
     private const double SwitchLinkBandwidth = 10 * NicBandwidth;
 
     private const int WritesPerChunk = 64;
@@ -31,32 +31,36 @@ public static class GfsFigures
     private static readonly TimeSpan PauseAfterRead = 80.Milliseconds();
     private static readonly TimeSpan PauseAfterWrite = 79.Milliseconds();
 
-    private static readonly double[] ClientCounts = [1, 2, 4, 8, 12, 16];
+    private static readonly int[] UsualClientCounts = [1, 2, 4, 8, 12, 16];
 
     // The overhead of a clone, besides moving its bytes. It is fitted to the 23 minutes of §6.2.5.
     private static readonly TimeSpan CloneOverhead = 1.9.Seconds();
 
     /// <summary>Figure 3a: every client reads 4 MB regions, each from a random server.</summary>
-    public static PaperFigure PlotReads()
+    /// <param name="clients">
+    /// The number of clients at the marked point, 1 to 200. There are always 16 servers.
+    /// </param>
+    public static PaperFigure PlotReads(int clients = 16)
     {
         var figure = CreateFigure("Figure 3a", "reads",
             "A pause of 80 ms after each read matches the paper's number for one client.",
             "Two readers at one server share its link.");
-        var rates = SimulateRates(megabytes: 4, PauseAfterRead, RouteRead);
-        return figure.Curve("reads", ClientCounts, rates, paper: [10, null, null, null, null, 94]);
+        return AddCurve(figure, "reads", clients, paperRates: new() { [1] = 10, [16] = 94 },
+            count => SimulateRate(count, megabytes: 4, PauseAfterRead, RouteRead));
     }
 
     /// <summary>
     /// Figure 3b: every client writes its own file, 1 MB at a time, to a chain of three servers.
     /// Each 64 MB chunk uses different servers.
     /// </summary>
-    public static PaperFigure PlotWrites()
+    /// <inheritdoc cref="PlotReads" path="/param"/>
+    public static PaperFigure PlotWrites(int clients = 16)
     {
         var figure = CreateFigure("Figure 3b", "writes",
             "A pause of 79 ms after each write matches the paper's number for one client.",
             "The paper blames its network stack for the slow writes.");
-        var rates = SimulateRates(megabytes: 1, PauseAfterWrite, RouteWrite);
-        return figure.Curve("writes", ClientCounts, rates, paper: [6.3, null, null, null, null, 35]);
+        return AddCurve(figure, "writes", clients, paperRates: new() { [1] = 6.3, [16] = 35 },
+            count => SimulateRate(count, megabytes: 1, PauseAfterWrite, RouteWrite));
     }
 
     /// <summary>The time to copy a number of chunks, each of 600 GB / 15,000.</summary>
@@ -69,7 +73,7 @@ public static class GfsFigures
     }
 
     private static PaperFigure CreateFigure(string name, string subject, string calibration, string reason) =>
-        new(Paper, name, $"{subject}, all clients together")
+        new(Paper, name, $"total {subject}")
         {
             Axis = "clients",
             Quantity = "MB/s",
@@ -77,9 +81,20 @@ public static class GfsFigures
             Reason = reason,
         };
 
-    private static IEnumerable<double> SimulateRates(
-        double megabytes, TimeSpan pause, Func<ModelClient, int[]> route) =>
-        ClientCounts.Select(clients => SimulateRate((int)clients, megabytes, pause, route));
+    private static PaperFigure AddCurve(
+        PaperFigure figure, string name, int clients, Dictionary<int, double?> paperRates, Func<int, double> simulate)
+    {
+        if (clients is < 1 or > MaxClients)
+            throw new ArgumentException($"The model has room for 1 to {MaxClients} clients; give a number in between.");
+
+        var extraCounts = Enumerable.Range(1, 6).Select(step => step * 32).Where(count => count < clients);
+        var counts = UsualClientCounts.Concat(extraCounts).Append(clients).Distinct().Order().ToList();
+        var rates = counts.Select(simulate).ToList();
+        double[] places = [.. counts.Select(count => (double)count)];
+        double?[] paper = [.. counts.Select(count => paperRates.GetValueOrDefault(count))];
+        var note = FormattableString.Invariant($"{rates[counts.IndexOf(clients)] / clients:0.0} MB/s per client");
+        return figure.Curve(name, places, rates, paper: paper).Note(name, clients, note);
+    }
 
     private static int UplinkOf(int machine) => 1 + (2 * machine);
 
@@ -173,7 +188,7 @@ public static class GfsFigures
     /// </summary>
     private static void ShareBandwidth(ModelClient[] clients)
     {
-        var spareBandwidth = new double[LinkCount];
+        var spareBandwidth = new double[1 + (2 * (MachinesPerSwitch + clients.Length))];
         Array.Fill(spareBandwidth, NicBandwidth);
         spareBandwidth[SwitchLink] = SwitchLinkBandwidth;
 

@@ -21,7 +21,7 @@ public static class GfsStories
             gfs.Crash("s3").RunFor(5.Milliseconds());
             gfs.Restart("s3").RunFor(5.Milliseconds());
 
-            gfs.Invoke<GfsClient>("c2", reader => reader.Nearest = "s3");
+            gfs.SetNearest("c2", "s3");
             gfs.ReadRecords("/log", "c2");
         });
 
