@@ -129,7 +129,7 @@ public sealed record PaperFigure(string Source, string Name, string About) : IDi
     /// <param name="text">A few words.</param>
     /// <param name="panel">The part of the figure.</param>
     /// <exception cref="ArgumentException">The curve has no such point.</exception>
-    public PaperFigure Note(string series, double x, string text, string panel = "")
+    internal PaperFigure Note(string series, double x, string text, string panel = "")
     {
         var point = this[panel, Words.Number(x), series];
         return this with { _notes = [.. _notes, (point, text)] };

@@ -32,7 +32,7 @@ public sealed class ThroughputTests
     /// <summary>
     /// For queries to any replica, the last number is computed by hand (the other model had 38, by
     /// the chance of its seed). By hand the chain is ahead from 30u = 5(1−u)(1−1/t) on, which is
-    /// 10 %; the paper says 15, for two, three and ten replicas alike.
+    /// 10 %; the paper's text says 15, but its Figure 4b also crosses near 10.
     /// </summary>
     [Fact]
     public void Figure_4_is_that_of_the_paper()

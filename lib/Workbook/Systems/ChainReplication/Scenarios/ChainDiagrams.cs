@@ -39,6 +39,28 @@ internal static class ChainDiagrams
             .Landmark("the chain changes", "chain");
     }
 
+    /// <summary>The caption of a step in a scripted run; null for a routine record.</summary>
+    /// <param name="record">The step.</param>
+    /// <param name="lastServer">The only server at which an arriving update gets a caption.</param>
+    public static string? DescribeStep(TraceRecord record, NodeId lastServer) => (record.Kind, record.Message) switch
+    {
+        (TraceKind.Delivered, KeyValueReply { Value: { } value }) => $"{record.Node} reads “{value}” at {record.Peer}.",
+        (TraceKind.Delivered, KeyValueReply { Err: Err.Ok }) =>
+            $"{record.Peer} tells {record.Node} that its write is done.",
+        (TraceKind.Delivered, StateChange change) when record.Node == lastServer =>
+            $"{record.Node} gets update #{change.Sequence} ({FormatAssignment(change)}) from {record.Peer}.",
+        (TraceKind.Dropped, StateChange change) =>
+            $"Update #{change.Sequence} is lost on its way from {record.Peer} to {record.Node}.",
+        (TraceKind.Delivered, NewPredecessor) => $"The master tells {record.Node} about its new predecessor.",
+        (TraceKind.Delivered, NewSuccessor news) =>
+            $"The master tells {record.Node} that its new successor is at #{news.Sequence}.",
+        _ when record.Event is LinkSlowed { IsRepair: false } link =>
+            $"The link from {record.Node} to {link.To} is slow.",
+        _ when record.Event is ServersTakenOut removal =>
+            $"The master no longer hears from {string.Join(" and ", removal.Servers)}.",
+        _ => null,
+    };
+
     private static IEnumerable<(string Field, ReplayView View)> ListFields(Process process)
     {
         if (process is ChainMaster master) yield return ("chain", $"{master.Configuration}");

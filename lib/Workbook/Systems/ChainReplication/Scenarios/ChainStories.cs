@@ -6,9 +6,9 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// The lecture's examples, scripted by hand. In each one, x is “old” and a client writes “new”.
+/// The scripted scenarios of the rule tables. In each one, x is “old” and a client writes “new”.
 /// </summary>
-public static class ChainStories
+internal static class ChainStories
 {
     internal static readonly NetworkOptions ConstantDelayNetwork = new() { Delay = Delay.Constant(1.Milliseconds()) };
 

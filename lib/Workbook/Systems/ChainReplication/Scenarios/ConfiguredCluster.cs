@@ -52,6 +52,43 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     public TSelf Add(NodeId server) => Add(server, initial: null);
 
     /// <summary>
+    /// Has a client read a key at the given server, and runs until the reply arrives. If the rules
+    /// let only the tail or the primary answer, the client asks that server instead.
+    /// </summary>
+    /// <returns>The value; null where there is nothing under the key.</returns>
+    /// <exception cref="ArgumentException">There is no such server.</exception>
+    public string? GetAt(NodeId server, string key, NodeId client)
+    {
+        if (!_servers.Contains(server))
+            throw new ArgumentException($"{server} is not a server: give one of {string.Join(", ", _servers)}.");
+
+        var reader = Run.Process<ConfiguredClient>(client);
+        var nearest = reader.Nearest;
+        reader.Nearest = server;
+        try
+        {
+            return Get(key, client);
+        }
+        finally
+        {
+            reader.Nearest = nearest;
+        }
+    }
+
+    /// <summary>
+    /// Makes pictures start here, with numbered captions for answers, lost updates and repairs.
+    /// They leave out acknowledgments and the master's announcements.
+    /// </summary>
+    /// <param name="nodes">The nodes that pictures show; all by default.</param>
+    public TSelf DrawStepsFromNow(params NodeId[] nodes)
+    {
+        var view = Run.View;
+        Run.View = view with { Shows = message => view.Shows(message) && message is not (Ack or NewConfiguration) };
+        var lastServer = _servers[^1];
+        return DrawFromNow(nodes).Explain(record => ChainDiagrams.DescribeStep(record, lastServer));
+    }
+
+    /// <summary>
     /// Ends the faults. Then a new write must succeed, and a chain must take in all servers again.
     /// </summary>
     /// <inheritdoc/>

@@ -114,12 +114,13 @@ public static class Throughput
             Quantity = "throughput (requests/s)",
             Reason =
                 "The curves have no numbers in the paper; read off its plot, all points are within 5 % of ours. "
-                    + "Its 15 % holds for two, three and ten replicas alike.",
+                    + "The 15 % is from its text. For three replicas, its own curves cross near 10 %.",
         };
         return figure
             .Curve("chain", UpdatePercentages, chainRates)
             .Curve("primary/backup", UpdatePercentages, primaryBackupRates)
             .Curve("weak chain", UpdatePercentages, weakRates)
+            .Note("chain", 15, "15 % updates")
             .WithQuotedNumber(
                 "share of updates above which the chain beats the weak chain", paper: 15, crossover, "%");
 
