@@ -4,21 +4,89 @@ namespace Workbook.Tests.Ethereum;
 
 public sealed class EthereumLessonTests
 {
-    [Fact]
-    public void The_lecture_s_stories_end_as_it_says()
+    [Theory]
+    [InlineData(false, "0 ether", "4 ether")]
+    [InlineData(true, "3 ether", "1 ether")]
+    public void A_thief_empties_only_a_bank_that_pays_first(bool isRepaired, string left, string taken)
     {
-        Assert.EndsWith("holds 1", EthereumExamples.TraceFailingCallee(catches: true).Caption);
-        Assert.EndsWith("holds 0", EthereumExamples.TraceFailingCallee(catches: false).Caption);
-        Assert.True(EthereumExamples.TraceFlashLoan(repays: true).Receipt!.Succeeded);
-        Assert.False(EthereumExamples.TraceFlashLoan(repays: false).Receipt!.Succeeded);
-        Assert.Contains("undone", EthereumExamples.TraceFlashLoan(repays: false).ToString(), StringComparison.Ordinal);
-        var upgrades = EthereumExamples.TabulateUpgrades().ToText();
-        Assert.Matches(
-            @"by 1, in slot 1 +1 +2\n.*by 2, in slot 1 +4 +6\n.*an address plus 1 +no answer\n"
-                + @".*again +no answer +no answer",
-            upgrades);
-        Assert.Matches(
-            @"mallory +gold +20 gwei +yes\nalice +gold +10 gwei +no", EthereumExamples.TabulateFrontRunning().ToText());
+        var world = new EthereumCluster(nodes: 1);
+        var bank = world.Alice.Deploy(isRepaired ? Contracts.SafeBank : Contracts.Bank);
+        var thief = world.Mallory.Deploy(Contracts.Thief);
+        world.Bob.Call(bank, "deposit", pay: 3.Ethers());
+
+        world.Mallory.CallAndTrace(thief, "attack", bank, pay: 1.Ethers());
+
+        Assert.Equal((left, taken), (world.DescribeBalance(bank), world.DescribeBalance(thief)));
+    }
+
+    [Theory]
+    [InlineData("careful", "1")]
+    [InlineData("careless", "0")]
+    public void The_caller_decides_what_a_failed_call_undoes(string function, string slot)
+    {
+        var world = new EthereumCluster(nodes: 1);
+        var caller = world.Alice.Deploy(Contracts.Caller);
+        var loop = world.Alice.Deploy(Contracts.Loop);
+
+        var calls = world.Alice.CallAndTrace(caller, function, loop);
+
+        Assert.Contains("out of gas", calls.ToString(), StringComparison.Ordinal);
+        Assert.Equal(slot, world.Call(caller, "read"));
+    }
+
+    [Theory]
+    [InlineData(50, true)]
+    [InlineData(49, false)]
+    [InlineData(0, false)]
+    public void A_flash_loan_is_undone_unless_it_is_repaid(int repayment, bool succeeds)
+    {
+        var world = new EthereumCluster(nodes: 1);
+        var lender = world.Alice.Deploy(Contracts.Lender, pay: 50.Ethers());
+        var borrower = world.Bob.Deploy(Contracts.Borrower);
+
+        var calls = world.Bob.CallAndTrace(borrower, "borrow", lender, 50.Ethers(), repayment.Ethers());
+
+        Assert.Equal(succeeds, calls.Receipt!.Succeeded);
+        Assert.Equal(!succeeds, calls.ToString().Contains("undone", StringComparison.Ordinal));
+        Assert.Equal("50 ether", world.DescribeBalance(lender));
+    }
+
+    [Fact]
+    public void A_proxy_is_dead_once_a_version_overwrites_its_address()
+    {
+        var world = new EthereumCluster(nodes: 1);
+        var proxy = world.Alice.Deploy(Contracts.Proxy);
+
+        Assert.Equal(("1", "2"), UpgradeAndCount(slot: 1, step: 1));
+        Assert.Equal(("4", "6"), UpgradeAndCount(slot: 1, step: 2));
+        Assert.Equal("no answer", UpgradeAndCount(slot: 0, step: 1).Second);
+        Assert.Equal(("no answer", "no answer"), UpgradeAndCount(slot: 1, step: 1));
+
+        (string First, string Second) UpgradeAndCount(int slot, int step)
+        {
+            var version = world.Alice.Deploy(Contracts.CreateCounter(slot, step));
+            var counter = version with { Address = proxy.Address };
+            world.Alice.Call(counter, "upgrade", version);
+            var first = world.Bob.Call(counter, "count");
+            var second = world.Bob.Call(counter, "count");
+            return (first.Answer, second.Answer);
+        }
+    }
+
+    [Fact]
+    public void A_copied_request_with_a_higher_gas_price_gets_the_name()
+    {
+        var world = new EthereumCluster(nodes: 1);
+        var names = world.Alice.Deploy(Contracts.Names);
+        var request = world.Alice.Prepare(names, "register", "gold", "my shop");
+        world.Submit(request);
+
+        world.Mallory.GasPrice = world.Alice.GasPrice * 2;
+        var copy = world.Mallory.Sign(names.Address, request.Data);
+        world.Submit(copy).RunForBlocks(1);
+
+        Assert.True(world.ReceiptOf(copy)!.Succeeded);
+        Assert.False(world.ReceiptOf(request)!.Succeeded);
     }
 
     [Fact]

@@ -157,6 +157,13 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
             : throw new EthereumException($"{contract.Contract.Name}.{function} fails.");
     }
 
+    /// <summary>The money of a user or a contract, in words: <c>50 ether</c>.</summary>
+    public string DescribeBalance(IHasAddress account)
+    {
+        ArgumentNullException.ThrowIfNull(account);
+        return Ether.Format(State.BalanceOf(account.Address));
+    }
+
     /// <summary>Shows the tree of calls that a transaction would make. Nothing is sent.</summary>
     public CallTree TraceCalls(Transaction transaction)
     {

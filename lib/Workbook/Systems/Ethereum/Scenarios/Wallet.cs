@@ -87,6 +87,30 @@ public sealed class Wallet : IHasAddress, IDisplay
         ulong gasLimit = DefaultGas) =>
         _world.Send(Prepare(contract, function, first, second, third, pay, gasLimit));
 
+    /// <summary>
+    /// Makes a call like <see cref="Call"/>, and returns the tree of all the calls that it caused.
+    /// </summary>
+    /// <remarks>
+    /// The tree comes from a trial run just before the call is mined. So a contract that reads its
+    /// block's random number may take another path in the block.
+    /// </remarks>
+    /// <inheritdoc cref="Call"/>
+    public CallTree CallAndTrace(
+        DeployedContract contract,
+        string function,
+        object? first = null,
+        object? second = null,
+        object? third = null,
+        UInt256 pay = default,
+        ulong gasLimit = DefaultGas)
+    {
+        var transaction = Prepare(contract, function, first, second, third, pay, gasLimit);
+        _world.Submit(transaction);
+        var tree = _world.TraceCalls(transaction);
+        tree.Caption = $"{_world.AwaitReceipt(transaction)}";
+        return tree;
+    }
+
     /// <summary>Pays somebody.</summary>
     /// <param name="to">The receiver.</param>
     /// <param name="amount">The amount, in wei.</param>
