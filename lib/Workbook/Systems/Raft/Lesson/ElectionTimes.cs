@@ -114,12 +114,14 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     }
 
     /// <summary>
-    /// Plots the fraction of trials that had a leader by a given time, as the paper does.
+    /// Plots the fraction of trials that had a leader by a given time, as the paper does. A note
+    /// marks a curve without any leader, and a median of twice the longest timeout or more.
     /// </summary>
     public static Figure Draw(string title, params ElectionTimes[] measured)
     {
         var figure = new Figure(title);
         foreach (var range in measured) figure = range.AddTo(figure);
+        foreach (var range in measured) figure = range.AddNoteIfSlow(figure);
         return figure.XAxis("downtime", "ms", log: true).YAxis("share of trials");
     }
 
@@ -143,6 +145,15 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
         var steps = electionTimes.Select((time, rank) => (time, (rank + 1.0) / Times.Count));
         var lastPoint = (Limit.TotalMilliseconds, (double)electionTimes.Count / Times.Count);
         return figure.Line(steps.Prepend(firstPoint).Append(lastPoint), Name, stepped: true);
+    }
+
+    private Figure AddNoteIfSlow(Figure figure)
+    {
+        if (Times[0] >= Limit) return figure.Note(Limit.TotalMilliseconds / 2, 0, "no leader");
+        if (Median < 2 * Max || Median >= Limit) return figure;
+
+        var median = Median.TotalMilliseconds;
+        return figure.Note(median, 0.5, string.Create(CultureInfo.InvariantCulture, $"{median:N0} ms"));
     }
 
     private static TimeSpan RunTrial(ulong seed, TimeSpan min, TimeSpan max, Delay latency)
