@@ -39,16 +39,6 @@ public sealed class FigureTests
     }
 
     [Fact]
-    public void Lying_bars_have_their_categories_from_the_top()
-    {
-        var figure = new Figure("t").Bars(new Dictionary<string, int> { ["one"] = 1 }, horizontal: true);
-        Assert.Equal(
-            """{"marker":{"color":"#2f73bd"},"orientation":"h","showlegend":false,"type":"bar","x":[1],"y":["one"]}""",
-            Trace(figure));
-        Assert.Equal("reversed", Text(figure, "yaxis", "autorange"));
-    }
-
-    [Fact]
     public void A_distribution_rises_by_the_same_share_at_each_value()
     {
         var trace = Data(new Figure("t").Distribution([30, 10, 20, 20]), 0);

@@ -74,12 +74,8 @@ public sealed partial record Figure
     /// <param name="categories">The bars' names.</param>
     /// <param name="values">One value per category.</param>
     /// <param name="name">The name of these bars in the legend.</param>
-    /// <param name="horizontal">
-    /// Whether the bars are horizontal, which leaves room for long names.
-    /// </param>
     /// <exception cref="ArgumentException">The numbers of categories and values differ.</exception>
-    public Figure Bars<T>(
-        IEnumerable<string> categories, IEnumerable<T> values, string? name = null, bool horizontal = false)
+    public Figure Bars<T>(IEnumerable<string> categories, IEnumerable<T> values, string? name = null)
         where T : INumber<T>
     {
         var categoryNames = categories.ToList();
@@ -89,28 +85,10 @@ public sealed partial record Figure
         var labels = categoryNames.Select(PlotlyText.Escape);
         var range = Extent.Of(numbers).With(0);
         var description = FigureAlt.DescribeBars(categoryNames, numbers);
-        if (horizontal)
-        {
-            var members = CreateTraceMembers("bar", name).With("orientation", "h").With("x", numbers).With("y", labels);
-            var categoryAxis = Y with { Members = Y.Members.With("autorange", "reversed").With("type", "category") };
-            var trace = new Trace(SeriesKind.Bar, name, members, range, Extent.Empty, description, "marker.color");
-            return AddTrace(trace) with { Y = categoryAxis };
-        }
-        else
-        {
-            var members = CreateTraceMembers("bar", name).With("x", labels).With("y", numbers);
-            var categoryAxis = X with { Members = X.Members.With("type", "category") };
-            var trace = new Trace(SeriesKind.Bar, name, members, Extent.Empty, range, description, "marker.color");
-            return AddTrace(trace) with { X = categoryAxis };
-        }
-    }
-
-    /// <summary>Draws one bar per entry.</summary>
-    public Figure Bars<T>(IEnumerable<KeyValuePair<string, T>> bars, string? name = null, bool horizontal = false)
-        where T : INumber<T>
-    {
-        var barList = bars.ToList();
-        return Bars(barList.Select(bar => bar.Key), barList.Select(bar => bar.Value), name, horizontal);
+        var members = CreateTraceMembers("bar", name).With("x", labels).With("y", numbers);
+        var categoryAxis = X with { Members = X.Members.With("type", "category") };
+        var trace = new Trace(SeriesKind.Bar, name, members, Extent.Empty, range, description, "marker.color");
+        return AddTrace(trace) with { X = categoryAxis };
     }
 
     private Figure AddTrace(Trace trace) => Panels.IsEmpty
