@@ -45,6 +45,7 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
     /// <param name="during">The time from now after which the link is fast again.</param>
     public RpcCluster SlowRequests(NodeId client, TimeSpan by, TimeSpan during)
     {
+        if (!Clients.Contains(client)) throw new ArgumentException($"{client} is no client: give one such as c1.");
         SlowOneWay(client, Server, by);
 
         // Delays add up, so the negative one makes the link fast again.
