@@ -44,8 +44,8 @@ internal static class ChainDiagrams
     /// <param name="lastServer">The only server at which an arriving update gets a caption.</param>
     public static string? DescribeStep(TraceRecord record, NodeId lastServer) => (record.Kind, record.Message) switch
     {
-        (TraceKind.Delivered, KeyValueReply { Value: { } value }) => $"{record.Node} reads “{value}” at {record.Peer}.",
-        (TraceKind.Delivered, KeyValueReply { Err: Err.Ok }) =>
+        (TraceKind.Sent, KeyValueReply { Value: { } value }) => $"{record.Peer} reads “{value}” at {record.Node}.",
+        (TraceKind.Delivered, KeyValueReply { Err: Err.Ok, Value: null }) =>
             $"{record.Peer} tells {record.Node} that its write is done.",
         (TraceKind.Delivered, StateChange change) when record.Node == lastServer =>
             $"{record.Node} gets update #{change.Sequence} ({FormatAssignment(change)}) from {record.Peer}.",
