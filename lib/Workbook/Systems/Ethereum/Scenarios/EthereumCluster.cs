@@ -1,3 +1,4 @@
+using System.Numerics;
 using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Crypto;
@@ -161,7 +162,12 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     public string DescribeBalance(IHasAddress account)
     {
         ArgumentNullException.ThrowIfNull(account);
-        return Ether.Format(State.BalanceOf(account.Address));
+        var balance = (BigInteger)State.BalanceOf(account.Address);
+        var words = Ether.Format(State.BalanceOf(account.Address));
+
+        // The words have four decimal places of an ether.
+        var isRounded = words.EndsWith("ether", StringComparison.Ordinal) && balance % BigInteger.Pow(10, 14) != 0;
+        return isRounded ? $"about {words}" : words;
     }
 
     /// <summary>Shows the tree of calls that a transaction would make. Nothing is sent.</summary>
