@@ -120,7 +120,11 @@ internal sealed class StagePage
     private static StageScenario CreateCaptionScenario(SystemStage stage, string caption)
     {
         var text = stage.Script ?? stage.OpeningScript;
-        var end = new StageRun(stage.GetType(), StageScript.Read(text)).End;
+        var script = StageScript.Read(text);
+        if (script.LastMoveTime > script.Until)
+            throw new ArgumentException("The script's last move comes after its end: raise the time after “until”.");
+
+        var end = new StageRun(stage.GetType(), script).End;
         return new(
             caption, new GuidedStep(Headline: "", caption) { Script = text, Until = end, MaxPlaybackSeconds = 10 });
     }

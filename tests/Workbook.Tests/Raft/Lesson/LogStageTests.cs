@@ -12,6 +12,14 @@ public sealed class LogStageTests
     /// <c>WORKBOOK_ACCEPT=1</c> accepts a change.
     /// </summary>
     [Fact]
+    public void A_small_stage_refuses_a_move_after_its_end()
+    {
+        var stage = new LogStage { Script = "seed 1 until 0.1s; 200ms crash s1", Caption = "Who leads?" };
+
+        Assert.Contains("until", Assert.Throws<ArgumentException>(() => stage.ToMimeBundle()).Message);
+    }
+
+    [Fact]
     public void Each_step_shows_the_picture_in_the_golden_file()
     {
         var told = string.Join("\n",
