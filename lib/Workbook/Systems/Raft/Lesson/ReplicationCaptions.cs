@@ -106,10 +106,13 @@ internal sealed class ReplicationCaptions(
     private string? ExplainCommit(RaftServer server, ServerState before, TraceRecord record)
     {
         if (server.CommitIndex <= before.CommitIndex) return null;
-        var commands = NameCommands(server.Log.Entries.Take((int)before.CommitIndex..(int)server.CommitIndex));
         if (server.Role == Role.Leader)
         {
-            return $"{server.Self} counts {MajorityText} copies of {commands}, a majority, and commits."
+            // Only the copies of the last entry count. The earlier entries are committed with it.
+            var entries = server.Log.Entries.Take((int)before.CommitIndex..(int)server.CommitIndex).ToList();
+            var earlier = entries.Count > 1 ? " it with the entries before it" : "";
+            return $"{server.Self} counts {MajorityText} copies of {NameCommands(entries.TakeLast(1))}, a majority, "
+                + $"and commits{earlier}."
                 + sayOnce(" A committed entry is executed, and must never be lost.");
         }
 
