@@ -67,9 +67,9 @@ public sealed class EthereumLessonTests
             var version = world.Alice.Deploy(Contracts.CreateCounter(slot, step));
             var counter = version with { Address = proxy.Address };
             world.Alice.Call(counter, "upgrade", version);
-            var first = world.Bob.Call(counter, "count");
-            var second = world.Bob.Call(counter, "count");
-            return (first.Answer, second.Answer);
+            var first = world.Bob.CallForAnswer(counter, "count");
+            var second = world.Bob.CallForAnswer(counter, "count");
+            return (first, second);
         }
     }
 

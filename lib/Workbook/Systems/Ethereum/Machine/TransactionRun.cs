@@ -15,9 +15,6 @@ namespace Workbook.Ethereum;
 public sealed record Receipt(bool Succeeded, long GasUsed, IReadOnlyList<Log> Logs, byte[] Output, Address? Created)
     : IDisplay
 {
-    /// <summary>What the call returned, as a text or a number, or else "no answer".</summary>
-    public string Answer => Output.Length == 0 ? "no answer" : Contract.FormatWord(Output);
-
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 

@@ -111,6 +111,14 @@ public sealed class Wallet : IHasAddress, IDisplay
         return tree;
     }
 
+    /// <summary>Makes a call like <see cref="Call"/>, and returns its answer.</summary>
+    /// <returns>A text or a number, or else "no answer".</returns>
+    public string CallForAnswer(DeployedContract contract, string function)
+    {
+        var output = Call(contract, function).Output;
+        return output.Length == 0 ? "no answer" : Contract.FormatWord(output);
+    }
+
     /// <summary>Pays somebody.</summary>
     /// <param name="to">The receiver.</param>
     /// <param name="amount">The amount, in wei.</param>
