@@ -198,8 +198,10 @@ public static class ChartExtensions
         foreach (var attribute in attributes.GetType().GetProperties())
         {
             var value = attribute.GetValue(attributes);
-            if (attribute.Name is "xaxis" or "yaxis" && value is not null) chart = chart.WithAxis(attribute.Name, value);
-            else layout.SetProperty(attribute.Name, value);
+            if (attribute.Name is "xaxis" or "yaxis" && value is not null)
+                chart = chart.WithAxis(attribute.Name, value);
+            else
+                layout.SetProperty(attribute.Name, value);
         }
 
         return Plotly.NET.Chart.withLayout(layout).Invoke(chart);

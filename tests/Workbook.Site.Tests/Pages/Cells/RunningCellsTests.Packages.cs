@@ -138,7 +138,8 @@ public sealed partial class RunningCellsTests
         await cell.WriteAsync("ChartExtensions.Histogram(new[] { 1, 2, 2 })");
         await cell.Run.ClickAsync();
 
-        await Expect(cell.Output.Locator("div.plot[data-drawn]")).ToHaveCountAsync(1, new() { Timeout = Timeout.Timeout });
+        var plot = cell.Output.Locator("div.plot[data-drawn]");
+        await Expect(plot).ToHaveCountAsync(1, new() { Timeout = Timeout.Timeout });
     }
 
     /// <summary>The text of a cell's first output, or the text alternative of its chart.</summary>

@@ -1,5 +1,4 @@
 using Workbook.Gfs;
-using Workbook.Sim;
 
 namespace Workbook.Tests.Gfs;
 
