@@ -50,6 +50,7 @@ public sealed partial class RunningCellsTests
             await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
             await Expect(cell.Output).ToBeVisibleAsync();
             var published = await WordsAsync(cell);
+            await cell.Run.EvaluateAsync("button => button.closest('details')?.setAttribute('open', '')");
             await cell.Run.ClickAsync();
             await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
             Assert.Equal(published, await WordsAsync(cell));
