@@ -50,7 +50,8 @@ public sealed partial class RunningCellsTests
             await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
             await Expect(cell.Output).ToBeVisibleAsync();
             var published = await WordsAsync(cell);
-            await cell.Run.EvaluateAsync("button => button.closest('details')?.setAttribute('open', '')");
+            await open.Page.Locator($"#cell-{cell.Id} > details.input")
+                .EvaluateAllAsync("folds => folds.forEach(fold => fold.open = true)");
             await cell.Run.ClickAsync();
             await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
             Assert.Equal(published, await WordsAsync(cell));
