@@ -51,7 +51,7 @@ public sealed partial class RunningCellsTests
             await Expect(cell.Output).ToBeVisibleAsync();
             var published = await WordsAsync(cell);
             await open.Page.Locator($"#cell-{cell.Id} > details.input")
-                .EvaluateAllAsync("folds => folds.forEach(fold => fold.open = true)");
+                .EvaluateAllAsync<object>("folds => folds.forEach(fold => fold.open = true)");
             await cell.Run.ClickAsync();
             await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
             Assert.Equal(published, await WordsAsync(cell));
