@@ -108,7 +108,7 @@ public sealed record Truncate(string Transaction, long Configuration) : Transact
 public sealed record LockReply(string Transaction, bool IsLocked) : Message
 {
     /// <summary>The reason for a no, which only pictures use.</summary>
-    internal string? Refusal { get; init; }
+    public string? Refusal { get; init; }
 }
 
 /// <summary>A machine's heartbeat to the configuration manager.</summary>
