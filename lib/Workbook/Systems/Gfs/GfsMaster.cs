@@ -259,5 +259,5 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         new(GfsError.Never, $"“{file}” cannot be a file's name: it has to begin with / and to be without spaces.");
 
     private static Refused RefuseBusyFile(string file) =>
-        new(GfsError.NotNow, $"Somebody else is changing {file}, or the servers that have it must answer first.");
+        new(GfsError.NotNow, $"{file} is busy: the master waits for an old lease to end, or for a server to answer.");
 }

@@ -8,6 +8,8 @@ namespace Workbook.Gfs;
 /// </summary>
 public sealed record GfsOptions
 {
+    private readonly TimeSpan? _mutationTimeout;
+
     /// <summary>Bytes in a chunk, above 0; 65,536 by default.</summary>
     public int ChunkSize { get; init; } = 65_536;
 
@@ -37,10 +39,14 @@ public sealed record GfsOptions
     public TimeSpan RpcTimeout { get; init; } = 1.Seconds();
 
     /// <summary>
-    /// The time for which a client retries a mutation. It is longer than a lease. The default is 2
-    /// min.
+    /// The time for which a client retries a mutation. It should outlast a dead primary's lease.
+    /// The default is two leases, and at least 2 min.
     /// </summary>
-    public TimeSpan MutationTimeout { get; init; } = 2.Minutes();
+    public TimeSpan MutationTimeout
+    {
+        get => _mutationTimeout ?? (Lease > 1.Minutes() ? 2 * Lease : 2.Minutes());
+        init => _mutationTimeout = value;
+    }
 
     /// <summary>
     /// The longest write that is one operation; 1,024 bytes by default. A longer write is split,

@@ -1,4 +1,5 @@
 using Workbook.Gfs;
+using Workbook.Sim;
 
 namespace Workbook.Tests.Gfs;
 
@@ -39,6 +40,39 @@ public sealed class GfsLessonTests
 
         Assert.Equal(["a", "b"], gfs.SetNearest("c1", secondary).ReadRecords("/log", "c1", filter: false));
         Assert.Equal(["a", "b", "b"], gfs.SetNearest("c2", primary).ReadRecords("/log", "c2", filter: false));
+    }
+
+    [Fact]
+    public void Only_a_write_to_a_secondary_can_be_held()
+    {
+        var gfs = new GfsCluster(chunkservers: 4, seed: 1);
+        gfs.Append("/log", "a");
+        var primary = gfs.PrimaryOf("/log")!.Value;
+        var bystander = gfs.Servers.Except(gfs.CopiesOf("/log").Select(copy => copy.Server)).Single();
+
+        Assert.Throws<ArgumentException>(() => gfs.HoldNextWrite(to: primary));
+        Assert.Throws<ArgumentException>(() => gfs.HoldNextWrite(to: bystander));
+    }
+
+    [Fact]
+    public void Two_missed_records_in_a_row_are_two_dots()
+    {
+        var gfs = new GfsCluster(chunkservers: 3, seed: 1);
+        gfs.Append("/log", "a");
+        var secondary = gfs.SecondaryOf("/log");
+        gfs.HoldNextWrite(to: secondary).HoldNextWrite(to: secondary).Append("/log", "b");
+
+        Assert.Equal("a · · b", gfs.CopiesOf("/log").Single(copy => copy.Server == secondary).Content);
+    }
+
+    [Fact]
+    public void An_append_outlasts_a_dead_primary_s_long_lease()
+    {
+        var gfs = new GfsCluster(chunkservers: 3, seed: 2, options: new GfsOptions { Lease = 300.Seconds() });
+        gfs.Append("/log", "a");
+        gfs.Crash(gfs.PrimaryOf("/log")!.Value).Append("/log", "b");
+
+        Assert.Equal(["a", "b"], gfs.ReadRecords("/log"));
     }
 
     [Fact]

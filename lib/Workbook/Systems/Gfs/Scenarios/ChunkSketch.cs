@@ -9,8 +9,21 @@ internal static class ChunkSketch
     /// A chunk in a few characters: records by their texts, plain text as it is, and <c>·</c> for
     /// holes and junk.
     /// </summary>
-    public static string Of(byte[] chunk) =>
-        string.Join(' ', SplitIntoPieces(chunk).Select(piece => piece.Text ?? "·"));
+    public static string Of(byte[] chunk) => OfReplicas([chunk])[0];
+
+    /// <summary>
+    /// Sketches each replica of one chunk. A hole's own bytes don't say how many records it has
+    /// missed, so it gets one dot for each piece that any replica has in its place.
+    /// </summary>
+    public static List<string> OfReplicas(IReadOnlyList<byte[]> replicas)
+    {
+        var piecesByReplica = replicas.Select(SplitIntoPieces).ToList();
+        var starts = piecesByReplica.SelectMany(pieces => pieces).Select(piece => piece.Start).ToHashSet();
+        return [.. piecesByReplica.Select(pieces => string.Join(' ', pieces.Select(DrawPiece)))];
+
+        string DrawPiece(Piece piece) => piece.Text
+            ?? string.Join(' ', starts.Where(start => start >= piece.Start && start < piece.End).Select(_ => "·"));
+    }
 
     /// <summary>A chunk's records and plain text, by offset. A hole has no text.</summary>
     public static List<Piece> SplitIntoPieces(byte[] chunk)
