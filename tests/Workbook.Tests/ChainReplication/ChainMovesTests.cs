@@ -18,8 +18,21 @@ public sealed class ChainMovesTests
         var value = chain.GetAt("s2", "x", "c2");
 
         Assert.Equal(queriesAtTail ? "old" : "new", value);
-        var captions = chain.Run.Trace.Records.Select(record => chain.Run.View.Explains(record));
-        Assert.Contains($"{caption}.", captions);
+        Assert.Contains(ListCaptions(chain), sentence => sentence.Contains(caption, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Equal_answers_have_a_caption_each()
+    {
+        var chain = new ChainCluster().DrawStepsFromNow();
+        chain.Put("x", "1").Put("x", "1");
+        chain.Get("x");
+        chain.Get("x");
+
+        var captions = ListCaptions(chain).Distinct().ToList();
+
+        Assert.Equal(2, captions.Count(sentence => sentence.Contains("reads", StringComparison.Ordinal)));
+        Assert.Equal(2, captions.Count(sentence => sentence.Contains("is done", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -29,4 +42,7 @@ public sealed class ChainMovesTests
 
         Assert.Contains("s1, s2, s3", error.Message, StringComparison.Ordinal);
     }
+
+    private static IEnumerable<string> ListCaptions(ChainCluster chain) =>
+        chain.Run.Trace.Records.Select(chain.Run.View.Explains).OfType<string>();
 }

@@ -44,9 +44,10 @@ internal static class ChainDiagrams
     /// <param name="lastServer">The only server at which an arriving update gets a caption.</param>
     public static string? DescribeStep(TraceRecord record, NodeId lastServer) => (record.Kind, record.Message) switch
     {
-        (TraceKind.Sent, KeyValueReply { Value: { } value }) => $"{record.Peer} reads “{value}” at {record.Node}.",
+        (TraceKind.Sent, KeyValueReply { Value: { } value }) =>
+            $"{FormatTime(record)}, {record.Peer} reads “{value}” at {record.Node}.",
         (TraceKind.Delivered, KeyValueReply { Err: Err.Ok, Value: null }) =>
-            $"{record.Peer} tells {record.Node} that its write is done.",
+            $"{FormatTime(record)}, {record.Peer} tells {record.Node} that its write is done.",
         (TraceKind.Delivered, StateChange change) when record.Node == lastServer =>
             $"{record.Node} gets update #{change.Sequence} ({FormatAssignment(change)}) from {record.Peer}.",
         (TraceKind.Dropped, StateChange change) =>
@@ -60,6 +61,9 @@ internal static class ChainDiagrams
             $"The master no longer hears from {string.Join(" and ", removal.Servers)}.",
         _ => null,
     };
+
+    /// <summary>A picture uses each sentence once, so two equal answers need their times.</summary>
+    private static string FormatTime(TraceRecord record) => $"At {Words.Time(record.Time.SinceStart)}";
 
     private static IEnumerable<(string Field, ReplayView View)> ListFields(Process process)
     {
