@@ -132,6 +132,27 @@ public sealed class BlockstackLessonTests
         Assert.Contains("spent twice", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_transfer_needs_the_latest_claim_of_a_registered_name()
+    {
+        var names = new BlockstackCluster(seed: 7, confirmations: 1);
+        var preorder = names.Preorder("p1", "x.id");
+        var registration = names.RunUntilConfirmed(preorder).Register(preorder);
+        names.RunUntilConfirmed(registration);
+        AssertIsRefused(preorder, "Register");
+
+        var transfer = names.Transfer(registration, to: "p2");
+        AssertIsRefused(registration, "spent");
+        names.RunUntilConfirmed(transfer);
+        AssertIsRefused(registration, "spent");
+
+        void AssertIsRefused(NameClaim claim, string reason)
+        {
+            var error = Assert.Throws<InvalidOperationException>(() => names.Transfer(claim, to: "p3"));
+            Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+        }
+    }
+
     private static BlockstackCluster ClaimTakenName()
     {
         var names = new BlockstackCluster(seed: 7);

@@ -26,7 +26,11 @@ public sealed record NameClaim(string Name, NodeId Peer, PrivateKey Owner, Bitco
     internal NameOperationKind GetKind() => (NameOperationKind)Bytes.Span[2];
 
     /// <summary>The second output. Spending it identifies the sender as the owner.</summary>
-    internal WalletCoin GetOwnerCoin() => WalletCoin.Of(Transaction, 1);
+    /// <exception cref="InvalidOperationException">The claim is only a preorder.</exception>
+    internal WalletCoin GetOwnerCoin() => GetKind() == NameOperationKind.Preorder
+        ? throw new InvalidOperationException(
+            $"This claim is only {Peer}'s preorder of {Name}: use the claim that Register returns.")
+        : WalletCoin.Of(Transaction, 1);
 
     internal WalletCoin GetChangeCoin() => WalletCoin.Of(Transaction, Transaction.Outputs.Count - 1);
 
