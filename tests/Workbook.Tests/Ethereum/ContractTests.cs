@@ -30,6 +30,18 @@ public sealed class ContractTests
         Assert.Equal(2, state.BalanceOf(board) - 1);
     }
 
+    [Theory]
+    [InlineData("5b600056", true)]    // An endless loop.
+    [InlineData("fe", false)]         // An invalid instruction uses up all gas, too.
+    [InlineData("60006000fd", false)] // REVERT.
+    public void A_receipt_says_whether_the_gas_ran_out(string code, bool isOutOfGas)
+    {
+        var receipt = Send(alice, null, Convert.FromHexString(code), 0, 100_000);
+
+        Assert.False(receipt.Succeeded);
+        Assert.Equal(isOutOfGas, receipt.ToString().Contains("out of gas", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Tokens_are_moved_whole_or_not_at_all()
     {

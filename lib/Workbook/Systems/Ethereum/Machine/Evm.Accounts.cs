@@ -31,7 +31,7 @@ internal sealed partial class Evm
         var newValue = frame.Pop();
         if (frame.Call.IsStatic) return ExitReason.Halted;
         // The free gas that comes with a payment must never suffice for a write (EIP-2200).
-        if (!fork.IsFrontier && frame.Gas <= GasCosts.CallStipend) return ExitReason.Halted;
+        if (!fork.IsFrontier && frame.Gas <= GasCosts.CallStipend) return frame.RunOutOfGas();
 
         var currentValue = state.Load(self, key);
         if (fork.IsFrontier)

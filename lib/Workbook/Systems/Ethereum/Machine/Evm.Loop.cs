@@ -33,7 +33,7 @@ internal sealed partial class Evm
             var opcode = Unsafe.Add(ref code, programCounter);
             var rule = Unsafe.Add(ref rules, (nint)opcode);
             gas -= rule.FixedGas;
-            if (gas < 0) return ExitReason.Halted;
+            if (gas < 0) return frame.RunOutOfGas();
 
             // One unsigned comparison catches both an underflow and an overflow of the stack.
             if ((uint)(height - rule.Pops) > (uint)rule.MaxHeightAfterPops) return ExitReason.Halted;

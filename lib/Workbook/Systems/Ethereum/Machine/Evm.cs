@@ -166,7 +166,9 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
     {
         var gasLeft = call.Gas - precompile.ComputeGas(call.Input);
         var output = gasLeft >= 0 ? precompile.Run(call.Input) : null;
-        var result = output is null ? CallResult.Halted : new CallResult(ExitReason.Stopped, gasLeft, output);
+        var result = output is null
+            ? CallResult.Halted with { IsOutOfGas = gasLeft < 0 }
+            : new CallResult(ExitReason.Stopped, gasLeft, output);
         if (result.ExitReason == ExitReason.Halted) state.RollBackTo(checkpoint);
         OnCall?.Invoke(call, _frames.Count, result);
         return result;
@@ -191,7 +193,7 @@ internal sealed partial class Evm(WorldState state, BlockContext block, Fork for
 
         var result = exitReason switch
         {
-            ExitReason.Halted => CallResult.Halted,
+            ExitReason.Halted => CallResult.Halted with { IsOutOfGas = frame.Gas < 0 },
             ExitReason.Stopped when call.IsCreation =>
                 new(exitReason, frame.Gas, Output: [], CreatedAddress: call.Self),
             _ => new(exitReason, frame.Gas, output),

@@ -35,6 +35,9 @@ internal readonly record struct CallResult(
 {
     /// <summary>The result of an exceptional halt.</summary>
     public static CallResult Halted => new(ExitReason.Halted, GasLeft: 0, Output: []);
+
+    /// <summary>Whether it halted for lack of gas, and not at an invalid instruction.</summary>
+    public bool IsOutOfGas { get; init; }
 }
 
 /// <summary>The reason why the interpreter loop returned.</summary>
@@ -102,6 +105,13 @@ internal sealed class Frame(Call call, int checkpoint)
     {
         Gas -= gas;
         return Gas >= 0;
+    }
+
+    /// <summary>Halts for lack of gas. Negative gas tells this from other halts.</summary>
+    public ExitReason RunOutOfGas()
+    {
+        Gas = -1;
+        return ExitReason.Halted;
     }
 
     /// <summary>

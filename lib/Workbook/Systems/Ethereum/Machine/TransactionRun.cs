@@ -15,6 +15,9 @@ namespace Workbook.Ethereum;
 public sealed record Receipt(bool Succeeded, long GasUsed, IReadOnlyList<Log> Logs, byte[] Output, Address? Created)
     : IDisplay
 {
+    /// <summary>Whether the call failed because it had too little gas.</summary>
+    public bool IsOutOfGas { get; init; }
+
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
@@ -28,7 +31,8 @@ public sealed record Receipt(bool Succeeded, long GasUsed, IReadOnlyList<Log> Lo
 
     public override string ToString()
     {
-        var outcome = Succeeded ? "done" : "failed: the call is undone";
+        var failure = IsOutOfGas ? "out of gas" : "failed";
+        var outcome = Succeeded ? "done" : $"{failure}: the call is undone";
         var creation = Created is { } address ? $", a new contract at {address}" : "";
         return $"{outcome}, {GasUsed:N0} gas{creation}";
     }
@@ -155,8 +159,11 @@ public sealed class TransactionRun(WorldState state, BlockContext block, Ethereu
         }
 
         state.SetBalance(block.Coinbase, state.BalanceOf(block.Coinbase) + (tip * (ulong)gasUsed));
-        var receipt =
-            new Receipt(succeeded, gasUsed, succeeded ? [.. state.Logs] : [], result.Output, result.CreatedAddress);
+        IReadOnlyList<Log> logs = succeeded ? [.. state.Logs] : [];
+        var receipt = new Receipt(succeeded, gasUsed, logs, result.Output, result.CreatedAddress)
+        {
+            IsOutOfGas = result.IsOutOfGas,
+        };
         state.EndTransaction();
         return receipt;
     }

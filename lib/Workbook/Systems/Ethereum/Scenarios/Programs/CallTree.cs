@@ -52,7 +52,7 @@ public sealed class CallTree : IDisplay
     internal void RecordCall(Call call, int depth, CallResult? result)
     {
         if (result is null) BeginCall(call, depth);
-        else EndCall(result.Value.ExitReason);
+        else EndCall(result.Value);
     }
 
     private void BeginCall(Call call, int depth)
@@ -65,17 +65,17 @@ public sealed class CallTree : IDisplay
         _rows.Add(new(depth, $"{NameOf(call.Caller)} → {callee}", value, Outcome: ""));
     }
 
-    private void EndCall(ExitReason exitReason)
+    private void EndCall(CallResult result)
     {
         var index = _runningRows.Pop();
-        var outcome = exitReason switch
+        var outcome = result.ExitReason switch
         {
             ExitReason.Stopped => SuccessText,
             ExitReason.Reverted => "reverted",
-            _ => "out of gas",
+            _ => result.IsOutOfGas ? "out of gas" : "failed",
         };
         _rows[index] = _rows[index] with { Outcome = outcome };
-        if (exitReason == ExitReason.Stopped) return;
+        if (result.ExitReason == ExitReason.Stopped) return;
 
         // A failure also undoes the calls inside it, which are all the later rows.
         for (var inner = index + 1; inner < _rows.Count; inner++)
