@@ -111,6 +111,14 @@ public sealed record Schedule
 
     public static implicit operator Schedule(ulong seed) => new(seed);
 
+    /// <summary>Lets a loop's counter be a seed.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The seed is negative.</exception>
+    public static implicit operator Schedule(int seed)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(seed);
+        return new((ulong)seed);
+    }
+
     public static implicit operator Schedule(string text) => Parse(text);
 
     /// <summary>A short text that can be pasted into a cell, and read back.</summary>

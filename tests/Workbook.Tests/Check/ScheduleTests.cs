@@ -6,6 +6,15 @@ namespace Workbook.Tests.Check;
 
 public sealed class ScheduleTests
 {
+    [Fact]
+    public void A_loop_s_counter_is_a_seed()
+    {
+        Assert.Equal(Schedule.FromSeed(7), ToSchedule(7));
+        Assert.Throws<ArgumentOutOfRangeException>(() => ToSchedule(-1));
+
+        static Schedule ToSchedule(int seed) => seed;
+    }
+
     [Theory]
     [InlineData("seed 4127")]
     [InlineData("seed 17 priorities depth 3 steps 600")]
