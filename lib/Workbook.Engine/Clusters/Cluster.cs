@@ -72,6 +72,9 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// </summary>
     protected virtual Simulation BootedRun => Run;
 
+    /// <summary>The time until the last planned fault ends; zero if it has ended.</summary>
+    protected TimeSpan RemainingFaultTime => Run.FaultsEnd > Run.Now ? Run.FaultsEnd - Run.Now : TimeSpan.Zero;
+
     private TSelf Self => (TSelf)this;
 
     /// <summary>Runs for the given amount of virtual time.</summary>
@@ -83,13 +86,8 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <param name="condition">For example, <c>() => raft.Leader is not null</c>.</param>
     /// <param name="atMost">The limit in virtual time; 10 s by default in most systems.</param>
     /// <exception cref="TimeoutException">The condition did not hold in time.</exception>
-    public TSelf RunUntil(Func<bool> condition, TimeSpan? atMost = null)
-    {
-        var timeout = atMost ?? LivenessTimeout;
-        if (BootedRun.RunUntil(condition, timeout)) return Self;
-        throw new TimeoutException(
-            $"The condition is still false after {Words.Time(timeout)}: end a fault, or raise atMost.");
-    }
+    public TSelf RunUntil(Func<bool> condition, TimeSpan? atMost = null) => RunUntilOrThrow(
+        condition, atMost ?? LivenessTimeout, () => "The condition is still false", "end a fault, or raise atMost.");
 
     /// <summary>
     /// Runs until a machine sends a message of this type, and stops before it arrives. A message
@@ -126,12 +124,22 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <summary>Runs until every script that a client has started has ended.</summary>
     /// <param name="atMost">The limit in virtual time; 10 s by default in most systems.</param>
     /// <exception cref="TimeoutException">A script did not end in time.</exception>
-    public TSelf RunUntilDone(TimeSpan? atMost = null)
+    public TSelf RunUntilDone(TimeSpan? atMost = null) => RunUntilOrThrow(
+        () => Run.OpenScripts.Count == 0,
+        atMost ?? LivenessTimeout,
+        () => Run.OpenScripts.Describe()!,
+        "end a fault, or raise atMost.");
+
+    /// <summary>Runs until the condition holds, or throws with a problem and advice.</summary>
+    /// <param name="condition">It is checked after every event.</param>
+    /// <param name="timeout">The limit in virtual time.</param>
+    /// <param name="describeProblem">Is called at the timeout: <c>x is still locked</c>.</param>
+    /// <param name="advice">The end of the sentence: <c>is a server down?</c></param>
+    /// <exception cref="TimeoutException">The condition did not hold in time.</exception>
+    protected TSelf RunUntilOrThrow(Func<bool> condition, TimeSpan timeout, Func<string> describeProblem, string advice)
     {
-        var timeout = atMost ?? LivenessTimeout;
-        if (BootedRun.RunUntil(() => Run.OpenScripts.Count == 0, timeout)) return Self;
-        throw new TimeoutException(
-            $"{Run.OpenScripts.Describe()} after {Words.Time(timeout)}: end a fault, or raise atMost.");
+        if (BootedRun.RunUntil(condition, timeout)) return Self;
+        throw new TimeoutException($"{describeProblem()} after {Words.Time(timeout)}: {advice}");
     }
 
     /// <summary>Makes a move, and returns the virtual time that it took.</summary>

@@ -76,14 +76,11 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
     /// </summary>
     /// <param name="atMost">The limit in virtual time; 10 s by default.</param>
     /// <exception cref="TimeoutException">No leader had a majority in time.</exception>
-    public MultiPaxosCluster RunUntilLeader(TimeSpan? atMost = null)
-    {
-        var timeout = atMost ?? 10.Seconds();
-        if (Run.RunUntil(HasEstablishedLeader, timeout)) return this;
-        throw new TimeoutException(
-            $"No leader has a majority after {Words.Time(timeout)}: are most servers up, "
-            + $"and can they reach each other? {SlowNetworkAdvice}");
-    }
+    public MultiPaxosCluster RunUntilLeader(TimeSpan? atMost = null) => RunUntilOrThrow(
+        HasEstablishedLeader,
+        atMost ?? 10.Seconds(),
+        () => "No leader has a majority",
+        $"are most servers up, and can they reach each other? {SlowNetworkAdvice}");
 
     /// <summary>
     /// Lets a server start phase 1 now, as if its timeout had run out. A paused server starts when
