@@ -175,6 +175,17 @@ public sealed class DeterminismTests
     }
 
     [Fact]
+    public void A_look_back_lists_the_kept_records_before_one_newest_first()
+    {
+        var run = Busy(5, TraceLimit.Newest(100));
+        run.RunFor(2.Seconds());
+        var records = run.Trace.Records.ToList();
+
+        Assert.Equal(records.Take(40).Reverse(), run.Trace.LookBackFrom(records[40]));
+        Assert.Empty(run.Trace.LookBackFrom(records[0]));
+    }
+
+    [Fact]
     public void The_trace_reads_as_a_person_would_tell_it()
     {
         var run = new Simulation(1, new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) });

@@ -125,6 +125,13 @@ public sealed class Trace
         for (var next = firstIndex; next < Total; next++) yield return SlotAt(next);
     }
 
+    /// <summary>The records before this one, newest first, as far as they are kept.</summary>
+    public IEnumerable<TraceRecord> LookBackFrom(TraceRecord record)
+    {
+        var lastIndex = Math.Min(record.Index, Total) - 1;
+        for (var next = lastIndex; next >= Total - Retained; next--) yield return SlotAt(next);
+    }
+
     /// <summary>The retained records, as readable lines of text.</summary>
     public IEnumerable<string> Lines => Records.Select(record => record.ToString());
 

@@ -99,8 +99,7 @@ internal static class Lab1View
         return tasksToBlame.Count == 0 || tasksToBlame.Contains(task);
     }
 
-    private static LabTask? TaskAt(Simulation run, TraceRecord moment) => run.Trace.Records
-        .Where(record => record.Index < moment.Index && record.Kind == TraceKind.Delivered)
-        .Where(record => record.Node == moment.Node)
-        .Select(record => record.Message).OfType<LabTask>().LastOrDefault();
+    private static LabTask? TaskAt(Simulation run, TraceRecord moment) => run.Trace.LookBackFrom(moment)
+        .Where(record => record.Kind == TraceKind.Delivered && record.Node == moment.Node)
+        .Select(record => record.Message).OfType<LabTask>().FirstOrDefault();
 }

@@ -35,7 +35,7 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
     {
         var (client, key, value) = (record.Peer, read.Key, read.Object.Value);
         var isLocked = read.Object.LockedBy is not null;
-        var previous = FindArrivals<ObjectRead>(record, client).LastOrDefault(earlier => earlier.Key == key);
+        var previous = FindArrivals<ObjectRead>(record, client).FirstOrDefault(earlier => earlier.Key == key);
         if (previous is not null)
         {
             if (isLocked) return $"{client} reads {key} again, and finds it locked.";
@@ -48,7 +48,7 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
         if (isLocked) return $"{client} ignores the lock, and reads {key} = {value}.";
 
         // The reads with which a run begins need no caption.
-        var hasCommitBegun = FindRecordsBefore(record).Any(earlier => earlier.Message is LockReply);
+        var hasCommitBegun = run.Trace.LookBackFrom(record).Any(earlier => earlier.Message is LockReply);
         return hasCommitBegun ? $"{client} reads {key} = {value}." : null;
     }
 
@@ -68,7 +68,7 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
         if (!isPrimary) return null;
 
         // A transaction without changes was finished and truncated before the failure.
-        var openTransactions = FindArrivals<Known>(record)
+        var openTransactions = FindArrivals<Known>(record).Reverse()
             .SelectMany(reply => reply.Transactions)
             .Where(known => known.Changes.Count > 0 && decisions.Transactions.ContainsKey(known.Transaction))
             .GroupBy(known => known.Transaction);
@@ -89,12 +89,10 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
             .OfType<LockObjects>()
             .Where(request => request.Transaction == transaction);
 
+    /// <summary>The messages that have arrived before a record, newest first.</summary>
     private IEnumerable<T> FindArrivals<T>(TraceRecord before, NodeId? receiver = null) where T : Message =>
-        FindRecordsBefore(before)
+        run.Trace.LookBackFrom(before)
             .Where(earlier => earlier.Kind == TraceKind.Delivered && (receiver is null || earlier.Node == receiver))
             .Select(earlier => earlier.Message)
             .OfType<T>();
-
-    private IEnumerable<TraceRecord> FindRecordsBefore(TraceRecord record) =>
-        run.Trace.Records.TakeWhile(earlier => earlier.Index < record.Index);
 }

@@ -35,11 +35,11 @@ internal static class FrangipaniDiagrams
 
     private static string ExplainRelease(TraceRecord release, Simulation run)
     {
-        var lastRevoke = run.Trace.Records.TakeWhile(earlier => earlier.Index < release.Index)
+        var lastRevoke = run.Trace.LookBackFrom(release)
             .Where(earlier => earlier.Kind == TraceKind.Delivered && earlier.Node == release.Node)
             .Select(earlier => earlier.Message)
             .OfType<Revoke>()
-            .Last();
+            .First();
         return $"{release.Node} releases the lock on {Inode.NameOf(lastRevoke.Lock)}.";
     }
 

@@ -85,7 +85,7 @@ internal static class MapReduceDiagrams
         if (run[firstOrder.Peer].IsUp) return null;
         if (firstOrder.Index == record.Index) return $"The coordinator gives {task} to {record.Peer}.";
 
-        var hasGivenUp = run.Trace.Records.TakeWhile(other => other.Index < record.Index)
+        var hasGivenUp = run.Trace.LookBackFrom(record)
             .Any(other => other.Event is WorkerPresumedDead dead && dead.Worker == firstOrder.Peer);
         var kind = record.Message is RunMap ? "map" : "reduce";
         return hasGivenUp

@@ -52,17 +52,16 @@ internal static class MemcacheDiagrams
         {
             var isFromDatabase = peer == MemcacheCluster.West || peer == MemcacheCluster.East;
             var sender = isFromDatabase ? "McSqueal" : peer.Name;
-            var earlierCount = ListEarlierArrivals()
-                .Count(earlier => earlier.Message is Delete && earlier.Time.SinceStart >= run.View.StartTime);
-            return earlierCount == 0 ? $"{sender}'s delete reaches {node}." : $"{sender} deletes in {node} again.";
+            var isRepeated = ListEarlierArrivals()
+                .Any(earlier => earlier.Message is Delete && earlier.Time.SinceStart >= run.View.StartTime);
+            return isRepeated ? $"{sender} deletes in {node} again." : $"{sender}'s delete reaches {node}.";
         }
 
         // A cache answers a fill at once, so its answer belongs to the last fill that has arrived.
         string? FindFilledValue() =>
-            ListEarlierArrivals().Select(earlier => earlier.Message).OfType<Fill>().LastOrDefault()?.Row.Value;
+            ListEarlierArrivals().Select(earlier => earlier.Message).OfType<Fill>().FirstOrDefault()?.Row.Value;
 
-        IEnumerable<TraceRecord> ListEarlierArrivals() => run.Trace.Records
-            .TakeWhile(earlier => earlier.Index < record.Index)
+        IEnumerable<TraceRecord> ListEarlierArrivals() => run.Trace.LookBackFrom(record)
             .Where(earlier => earlier.Kind == TraceKind.Delivered && earlier.Node == node && earlier.Peer == peer);
     }
 

@@ -25,7 +25,7 @@ internal static class RpcDiagrams
         { Event: NodeCrashed } => "The server crashes, and loses everything that is only in memory.",
         { Event: ReplyRepeated } => "The server has a saved reply for this client ID and number, and just sends that.",
         { Event: OldCallIgnored } => "The late copy arrives. Its number is old, so the server ignores it.",
-        { Event: WriteExecuted } when HasDuplicateExecution(RecordsUpTo(run, record)) =>
+        { Event: WriteExecuted } when IsDuplicateExecution(run.Trace.LookBackFrom(record)) =>
             $"The other copy of call #{FindLatestCallNumber(run, record)} looks new, so the server executes it, too. "
             + $"Now {record.Text}.",
         _ => null,
@@ -78,9 +78,10 @@ internal static class RpcDiagrams
         _ => null,
     };
 
-    private static bool HasDuplicateExecution(IEnumerable<TraceRecord> records)
+    /// <summary>Judges an execution by the records before it, newest first.</summary>
+    private static bool IsDuplicateExecution(IEnumerable<TraceRecord> records)
     {
-        var executionCount = records.Count(record => record.Event is WriteExecuted);
+        var executionCount = 1 + records.Count(record => record.Event is WriteExecuted);
         var distinctWrites = records
             .Where(record => record is { Kind: TraceKind.Sent, Message: RpcRequest { Body: not Get } })
             .DistinctBy(record => record.Message);
@@ -88,22 +89,19 @@ internal static class RpcDiagrams
             .Where(record => record is { Kind: TraceKind.Delivered, Message: RpcRequest })
             .Select(record => record.Message)
             .ToList();
-        var isLatestACopy = arrivals.Count(request => request == arrivals[^1]) > 1;
+        var isLatestACopy = arrivals.Count(request => request == arrivals[0]) > 1;
         return isLatestACopy && executionCount > distinctWrites.Count();
     }
 
     private static long? FindLatestCallNumber(Simulation run, TraceRecord record)
     {
-        var deliveredRequests = RecordsUpTo(run, record)
+        var deliveredRequests = run.Trace.LookBackFrom(record)
             .Where(earlier => earlier.Kind == TraceKind.Delivered)
             .Select(earlier => earlier.Message)
             .OfType<RpcRequest>();
-        return deliveredRequests.LastOrDefault()?.Body.Sequence;
+        return deliveredRequests.FirstOrDefault()?.Body.Sequence;
     }
 
     private static bool IsRepeated(Simulation run, TraceRecord sent) =>
-        RecordsUpTo(run, sent).Count(record => record.Kind == TraceKind.Sent && record.Message == sent.Message) > 1;
-
-    private static IEnumerable<TraceRecord> RecordsUpTo(Simulation run, TraceRecord last) =>
-        run.Trace.Records.TakeWhile(record => record.Index <= last.Index);
+        run.Trace.LookBackFrom(sent).Any(record => record.Kind == TraceKind.Sent && record.Message == sent.Message);
 }

@@ -52,12 +52,12 @@ internal static class SpannerDiagrams
             _ => null,
         };
 
-        bool IsRefused() => run.Trace.Records.Any(
-            reply => reply.Message is NotLeader && reply.Node == record.Node && reply.Time == record.Time);
+        bool IsRefused() => run.Trace.Since(record.Index).TakeWhile(later => later.Time == record.Time)
+            .Any(reply => reply.Message is NotLeader && reply.Node == record.Node);
 
         // Every replica makes a reader wait for a moment. That is worth a caption only after a loss.
-        bool HasMissedEntry() => run.Trace.Records.TakeWhile(earlier => earlier.Index < record.Index)
-            .Any(earlier => earlier.Node == record.Node && IsLostEntry(earlier));
+        bool HasMissedEntry() =>
+            run.Trace.LookBackFrom(record).Any(earlier => earlier.Node == record.Node && IsLostEntry(earlier));
 
         static bool IsLostEntry(TraceRecord step) =>
             step is { Kind: TraceKind.Dropped, Message: AppendEntries { Entries.Count: > 0 } };

@@ -135,12 +135,12 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
         var midnight = 50.Milliseconds();
         if (program != Programs.Homework || record.Time.SinceStart <= midnight) return false;
 
-        var lastLogMessage = FindEarlierArrivals(record).OfType<LogEntries>().LastOrDefault();
+        var lastLogMessage = FindEarlierArrivals(record).OfType<LogEntries>().FirstOrDefault();
         return lastLogMessage?.Entries is [.., var lastEntry] && lastEntry.Kind == EntryKind.Packet;
     }
 
-    private IEnumerable<Message?> FindEarlierArrivals(TraceRecord before) => run.Trace.Records
-        .TakeWhile(record => record.Index < before.Index)
+    /// <summary>The messages that have reached a record's node before it, newest first.</summary>
+    private IEnumerable<Message?> FindEarlierArrivals(TraceRecord before) => run.Trace.LookBackFrom(before)
         .Where(record => record.Kind == TraceKind.Delivered && record.Node == before.Node)
         .Select(record => record.Message);
 

@@ -48,9 +48,8 @@ internal static class ZooKeeperExplanation
     {
         if (DeliveredContentOf(record) is not ZooKeeperReply { Data: { } data }) return ExplainRead(record);
 
-        var earlierRecords = cluster.Run.Trace.Records
-            .Where(earlier => earlier.Index < record.Index && earlier.Node == record.Node);
-        var lastRead = earlierRecords.Select(ContentOf).OfType<GetData>().LastOrDefault();
+        var earlierRecords = cluster.Run.Trace.LookBackFrom(record).Where(earlier => earlier.Node == record.Node);
+        var lastRead = earlierRecords.Select(ContentOf).OfType<GetData>().FirstOrDefault();
         return lastRead is null ? ExplainRead(record) : $"{record.Node} reads “{data}” in {lastRead.Path}.";
     }
 
