@@ -38,7 +38,6 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     private readonly AnswerLedger _answers = new();
     private readonly TimeSpan _gutterFor;
     private readonly TimeSpan _lag;
-    private bool _drawsSteps;
 
     /// <summary>Boots databases, caches and web servers c1, c2…, at virtual time 0.</summary>
     /// <param name="webServers">The number of web servers per cluster.</param>
@@ -144,13 +143,12 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// Starts a script on a web server. The script continues as the run advances.
     /// </summary>
     /// <exception cref="InvalidOperationException">You have crashed its machine.</exception>
-    public MemcacheCluster Do(NodeId webServer, Func<WebServer, Task> script) =>
-        StartScript(EnsureLane(webServer), script);
+    public MemcacheCluster Do(NodeId webServer, Func<WebServer, Task> script) => StartScript(webServer, script);
 
     /// <summary>Starts a script on a web server, and runs until the script ends.</summary>
     /// <exception cref="TimeoutException">The script did not end in time.</exception>
     public MemcacheCluster DoAndWait(NodeId webServer, Func<WebServer, Task> script) =>
-        TryRunScript(EnsureLane(webServer), script, ScriptTimeout)
+        TryRunScript(webServer, script, ScriptTimeout)
             ? this
             : throw new TimeoutException(
                 $"{webServer} has not ended in {ScriptTimeout.TotalSeconds:0} s: is the database down?");
@@ -200,11 +198,8 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     /// deletes a value. A web server that you use later gets a line, too.
     /// </summary>
     /// <param name="nodes">The nodes that pictures show; all by default.</param>
-    public MemcacheCluster DrawStepsFromNow(params NodeId[] nodes)
-    {
-        _drawsSteps = true;
-        return DrawFromNow(nodes).Explain(record => MemcacheDiagrams.ExplainStep(record, Run));
-    }
+    public MemcacheCluster DrawStepsFromNow(params NodeId[] nodes) =>
+        DrawFromNow(nodes).Explain(record => MemcacheDiagrams.ExplainStep(record, Run, WebServers));
 
     /// <summary>One line per cache that is up.</summary>
     public override string ToString() =>
@@ -268,15 +263,6 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     {
         var value = await server.Read("k");
         return $"k = {value}";
-    }
-
-    /// <summary>Adds a web server to the picture of the steps, and returns its name.</summary>
-    private NodeId EnsureLane(NodeId webServer)
-    {
-        var lanes = Run.View.Nodes;
-        var isMissing = _drawsSteps && lanes.Count > 0 && !lanes.Contains(webServer.Name);
-        if (isMissing) Run.View = Run.View with { Nodes = [.. lanes, Run[webServer].Id.Name] };
-        return webServer;
     }
 
     private Violation? CheckOwnWrites()

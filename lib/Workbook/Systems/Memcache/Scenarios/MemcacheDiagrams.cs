@@ -23,7 +23,7 @@ internal static class MemcacheDiagrams
     };
 
     /// <summary>The caption of a step that moves or deletes a value, if it is drawn.</summary>
-    public static string? ExplainStep(TraceRecord record, Simulation run)
+    public static string? ExplainStep(TraceRecord record, Simulation run, IReadOnlyList<NodeId> webServers)
     {
         var (node, peer) = (record.Node, record.Peer);
         if (!IsDrawn(node) || !IsDrawn(peer)) return null;
@@ -45,7 +45,9 @@ internal static class MemcacheDiagrams
             _ => null,
         };
 
-        bool IsDrawn(NodeId name) => run.View.Nodes.Count == 0 || run.View.Nodes.Contains(name.Name);
+        // A web server needn't be in the view, because its caption gives it a line.
+        bool IsDrawn(NodeId name) =>
+            run.View.Nodes.Count == 0 || run.View.Nodes.Contains(name.Name) || webServers.Contains(name);
 
         // A picture uses each sentence only once, so all later deletes share one caption.
         string ExplainDelete()
