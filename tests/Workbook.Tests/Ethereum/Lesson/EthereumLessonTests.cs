@@ -20,6 +20,14 @@ public sealed class EthereumLessonTests
     }
 
     [Theory]
+    [InlineData(999_999_999L, false)]
+    [InlineData(1_000_000_000L, true)]
+    [InlineData(100_000_000_000_000L, false)]
+    [InlineData(110_000_000_000_000L, true)]
+    public void An_amount_is_rounded_only_if_its_words_lack_digits(long wei, bool isRounded) =>
+        Assert.Equal(isRounded, Ether.IsRounded((ulong)wei));
+
+    [Theory]
     [InlineData("careful", "1")]
     [InlineData("careless", "0")]
     public void The_caller_decides_what_a_failed_call_undoes(string function, string slot)

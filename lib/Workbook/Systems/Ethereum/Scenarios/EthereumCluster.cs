@@ -1,4 +1,3 @@
-using System.Numerics;
 using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Crypto;
@@ -162,12 +161,9 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     public string DescribeBalance(IHasAddress account)
     {
         ArgumentNullException.ThrowIfNull(account);
-        var balance = (BigInteger)State.BalanceOf(account.Address);
-        var words = Ether.Format(State.BalanceOf(account.Address));
-
-        // The words have four decimal places of an ether.
-        var isRounded = words.EndsWith("ether", StringComparison.Ordinal) && balance % BigInteger.Pow(10, 14) != 0;
-        return isRounded ? $"about {words}" : words;
+        var balance = State.BalanceOf(account.Address);
+        var words = Ether.Format(balance);
+        return Ether.IsRounded(balance) ? $"about {words}" : words;
     }
 
     /// <summary>Shows the tree of calls that a transaction would make. Nothing is sent.</summary>
