@@ -42,8 +42,7 @@ internal static class TransactionDiagrams
     private static string? ExplainStep(TraceRecord record) => (record.Kind, record.Message) switch
     {
         (TraceKind.Note, _) when record.Event is LockAwaited or IdleWorkDropped => $"{record.Node} {record.Text}.",
-        (TraceKind.Sent, Ended) => $"{Describe(record.Message, record.Node, record.Peer)}.",
-        (TraceKind.Sent, Executed or Refused) => $"{Describe(record.Message, record.Node, record.Peer)}.",
+        (TraceKind.Sent, Executed or Refused or Ended) => $"{Describe(record.Message, record.Node, record.Peer)}.",
         _ => null,
     };
 
