@@ -11,10 +11,10 @@ namespace Workbook.Browser;
 public static partial class CellLine
 {
     /// <summary>
-    /// The key of the place in an exception's <c>Data</c>. The engine reads it, too
-    /// (<c>Sim/Escapes/CodePlace.cs</c>).
+    /// The key of an exception's places in its <c>Data</c>, from the innermost. The engine reads
+    /// them, too (<c>Sim/Escapes/CodePlace.cs</c>).
     /// </summary>
-    private const string PlaceKey = "Workbook.Place";
+    private const string PlacesKey = "Workbook.Places";
 
     /// <summary>The interpreter ends the program when its stack of 1 MB is full.</summary>
     private const int MaxStackBytes = 400_000;
@@ -101,7 +101,7 @@ public static partial class CellLine
     }
 
     /// <summary>
-    /// The exception filter of every traced function. It records the line of the innermost one.
+    /// The exception filter of every traced function. It records the line of each one.
     /// </summary>
     /// <returns>
     /// Whether this line is part of an endless recursion, because it occurs twice on a full stack.
@@ -109,7 +109,12 @@ public static partial class CellLine
     /// </returns>
     public static bool FilterException(Exception exception, int cell, int line)
     {
-        if (exception.Data.Contains(PlaceKey)) return false;
+        if (exception.Data[PlacesKey] is string[] places)
+        {
+            exception.Data[PlacesKey] = places.Union([DescribePlace(cell, line)]).ToArray();
+            return false;
+        }
+
         if (exception is InsufficientExecutionStackException)
         {
             var isFirstOccurrence = LinesOnFullStack.Add((cell, line));
@@ -154,7 +159,7 @@ public static partial class CellLine
     internal static string? PlaceOf(Exception? exception)
     {
         if (exception is null) return null;
-        return PlaceOf(exception.InnerException) ?? exception.Data[PlaceKey] as string;
+        return PlaceOf(exception.InnerException) ?? (exception.Data[PlacesKey] as string[])?[0];
     }
 
     /// <summary>
@@ -176,10 +181,12 @@ public static partial class CellLine
         return $"{PageRun.NameOf(linesOfCell.Key)}, {noun} {string.Join(", ", linesOfCell)}";
     }
 
+    private static string DescribePlace(int cell, int line) => $"{PageRun.NameOf(cell)}, line {line}";
+
     private static Exception RecordPlace(Exception exception, int cell, int line)
     {
-        var place = $"{PageRun.NameOf(cell)}, line {line}";
-        exception.Data[PlaceKey] = place;
+        var place = DescribePlace(cell, line);
+        exception.Data[PlacesKey] = new[] { place };
         ExceptionsByPlace[place] = new ThrownException(cell, line, exception);
         return exception;
     }

@@ -14,8 +14,6 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
     private const string SharedEntriesWarning = "The entries of an AppendEntries request change during its Call, so a "
         + "follower may get entries of another leader. Copy them out of the log before you unlock.";
 
-    private const string RulesProperty = "the servers keep Raft's rules";
-
     private readonly List<GoRun> _runs = [];
     private readonly List<GoRun> _explainedRuns = [];
     private readonly HashSet<string> _printedWarnings = [];
@@ -123,8 +121,10 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
 
     private static LabRun RecordRun(GoRun run) => new GoRun(run.Program, run.Test, run.Seed).Play(isRecorded: true);
 
-    private static Trouble DescribeBreach(Breach breach) =>
-        new(RulesProperty, $"{Words.Capitalize(breach.Fact)}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}", breach.At);
+    private static Trouble DescribeBreach(Breach breach) => new(
+        Trouble.RulesProperty,
+        $"{Words.Capitalize(breach.Fact)}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}",
+        breach.At);
 
     private static string? FormatHint(LabFailure failure)
     {
@@ -166,7 +166,7 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
 
         var trouble = lostField;
         if (run.IsRaftAtFault && recording.Failure!.LikeliestBreach is { } breach)
-            trouble ??= new Trouble(RulesProperty, $"The first sign of trouble: {breach.Fact}.", breach.At);
+            trouble ??= Trouble.FirstSignOf(breach);
 
         if (lostField is not null) _printedWarnings.Add(lostField.Text);
         PrintFinding(run, recording, run.IsRaftAtFault ? "✗" : "?", sentences, trouble);
@@ -196,7 +196,7 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
         string[] lines = [.. sentences.OfType<string>(), $"Repeat: {command} --test {run.Test} --seed {run.Seed}"];
 
         // Two Rafts, or two findings, may share a test and a seed.
-        var bytes = Encoding.UTF8.GetBytes(ReplayPage.Render(title, lines, recording, trouble));
+        var bytes = Encoding.UTF8.GetBytes(ReplayPage.Render(title, lines, recording, trouble, showsSource: false));
         var hash = Convert.ToHexStringLower(SHA256.HashData(bytes))[..8];
         var file = cache.Add($"{run.Test}-{run.Seed}-{hash}.html", bytes, GoCache.MaxReplays);
         PrintBlankLine();

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Workbook.Draw;
+using Workbook.Labs;
 using Workbook.Sim;
 
 namespace Workbook.GoLab;

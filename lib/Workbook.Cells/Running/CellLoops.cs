@@ -2,7 +2,7 @@ namespace Workbook.Cells;
 
 /// <summary>
 /// Tells the library that a cell's loop is still running, so that it can end a simulated run in
-/// which a handler never returns (<c>Workbook.Engine/Check/ScriptLimits.cs</c>).
+/// which a handler never returns (<c>Workbook.Engine/Sim/Escapes/LoopIterations.cs</c>).
 /// </summary>
 public static class CellLoops
 {

@@ -9,37 +9,22 @@ internal sealed class ScriptLimits
     private const int MaxEvents = 100_000;
     private const int MaxIterationsPerEvent = 250_000;
 
-    [ThreadStatic]
-    private static ScriptLimits? _current;
-
     /// <summary>The iterations of a cell's loops since the last event ended.</summary>
     private long _iterations;
 
     /// <exception cref="EndlessRunException">The run has exceeded a limit.</exception>
     public static ScenarioRun Enforce(Simulation run, Func<ScenarioRun> play)
     {
-        // The loops in a notebook's cells report their iterations to this callback (see
-        // Workbook.Cells/Running/CellLoops.cs).
-        AppContext.SetData("Workbook.LoopTurns", new Action<int>(iterations => _current?.CountIterations(iterations)));
-
-        var outerLimits = _current;
         var limits = new ScriptLimits();
         run.AfterEach += () => limits.EndEvent(run.Events);
-        _current = limits;
-        try
-        {
-            var result = play();
-            // An endless loop has thrown already, but a process or a task may have swallowed that
-            // exception. So check again.
-            limits.ThrowIfLoopIsEndless();
-            if (run.Failure?.InnerException is InsufficientExecutionStackException recursion)
-                throw new EndlessRunException(recursion.Message);
-            return result;
-        }
-        finally
-        {
-            _current = outerLimits;
-        }
+        var result = LoopIterations.Watch(play, limits.CountIterations);
+
+        // An endless loop has thrown already, but a process or a task may have swallowed that
+        // exception. So check again.
+        limits.ThrowIfLoopIsEndless();
+        if (run.Failure?.InnerException is InsufficientExecutionStackException recursion)
+            throw new EndlessRunException(recursion.Message);
+        return result;
     }
 
     private void CountIterations(int iterations)

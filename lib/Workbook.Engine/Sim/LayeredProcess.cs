@@ -13,12 +13,17 @@ namespace Workbook.Sim;
 /// </code></example>
 public abstract class LayeredProcess : Process
 {
+    private bool _hasUserLayer;
+
+    internal sealed override bool HasUserCode => _hasUserLayer || base.HasUserCode;
+
     /// <summary>
     /// Boots the layers on this node, in the given order. Call it from <c>Start</c>. Each boot
     /// needs new objects, or their memory would survive the crash.
     /// </summary>
     protected void StartLayers(params Process[] layers)
     {
+        _hasUserLayer |= layers.Any(layer => layer.HasUserCode);
         foreach (var layer in layers) layer.Boot(OwnHost);
     }
 

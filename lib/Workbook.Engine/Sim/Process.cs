@@ -275,6 +275,8 @@ public abstract class Process
     /// <summary>The part of this process whose code a replay shows for a message.</summary>
     internal virtual Process FindHandler(Message message) => this;
 
+    internal virtual bool HasUserCode => !CodePlace.IsLibraryCode(GetType());
+
     internal void Deliver(Message message, Sender from) => Receive(message, from);
 
     private static TReply CastReply<TReply>(NodeId from, Message request, Message reply) where TReply : Message =>

@@ -20,8 +20,8 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     public Node Node => node;
 
-    /// <summary>Whether the process is not one of the library's own.</summary>
-    public bool RunsUserCode => !CodePlace.IsLibraryCode(Process?.GetType());
+    /// <summary>Whether the process, or one of its layers, is not the library's own.</summary>
+    public bool RunsUserCode => Process?.HasUserCode ?? true;
 
     public NodeId Self => node.Id;
 
@@ -233,6 +233,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         var wake = new WakeUp(this, isSleep);
         if (HasEscaped) return wake.Task;
         RequireLiveNode();
+        Simulation.CountWait();
         Simulation.Plan(time, wake);
         return wake.Task;
     }

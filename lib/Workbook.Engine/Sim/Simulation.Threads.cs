@@ -13,6 +13,13 @@ public sealed partial class Simulation
     /// <summary>Null unless a reader's code threw, or the script left the run.</summary>
     internal BlindSpot? BlindSpot { get; set; }
 
+    /// <summary>
+    /// A sentence about an exception of your code that reached nobody, because its task was never
+    /// awaited; null if there is none. If your code has thrown at all, this collects garbage, which
+    /// is when .NET reports such tasks. A browser can't find them.
+    /// </summary>
+    public string? FindLostError() => BlindSpot is { } spot ? BlindSpot.FindFirstWarning([spot]) : null;
+
     /// <summary>Makes the run the calling thread's, until the result is disposed.</summary>
     internal ThreadClaim ClaimThread()
     {

@@ -60,7 +60,7 @@ public sealed class WrongShardsTests
             return true;
         }));
         Volatile.Write(ref stop, true);
-        Assert.Matches(@"100\w has not come back from its own code .* It loops without ever awaiting", sentence);
+        Assert.Matches(@"100\w has not come back from its own code .* Check that each loop", sentence);
     }
 
     [Fact]

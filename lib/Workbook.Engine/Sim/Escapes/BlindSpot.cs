@@ -101,9 +101,9 @@ internal sealed class BlindSpot
         foreach (var exception in aggregate.Flatten().InnerExceptions)
         {
             if (!ThrowerByException.TryGetValue(exception, out var thrower)) continue;
-            var place = CodePlace.Of(new StackTrace(exception, fNeedFileInfo: true)) ?? "its code";
-            thrower.Spot._warning ??= $"{thrower.Node} threw {exception.GetType().Name} in {place}, "
-                + "in a task that nobody awaits. Await that task, or start it with Spawn.";
+            thrower.Spot._warning ??= $"{thrower.Node} threw {exception.GetType().Name}{CodePlace.Locate(exception)}, "
+                + "in a task that nobody awaits. Await that task, or start it with Spawn. "
+                + $"The exception says: {exception.Message}";
         }
     }
 

@@ -10,6 +10,8 @@ internal static class CodePlace
     /// <summary>The name under which the course's library is loaded.</summary>
     public const string CourseLibrary = "Workbook";
 
+    private const string CallerSeparator = ", called from ";
+
     /// <summary>The tokens of the keys with which .NET's own assemblies are signed.</summary>
     private static readonly string[] DotNetKeys =
         ["7cec85d7bea7798e", "b03f5f7f11d50a3a", "b77a5c561934e089", "cc7b13ffcd2ddd51"];
@@ -29,33 +31,30 @@ internal static class CodePlace
     /// The innermost method of the user's code on the stack, with its line. Null if all methods are
     /// the library's or .NET's.
     /// </summary>
-    public static string? Of(StackTrace stack)
+    public static string? Of(StackTrace stack) => ListPlaces(stack).FirstOrDefault();
+
+    /// <summary>
+    /// The words <c> in Commit (cell 3, line 7), called from Receive (cell 3, line 2)</c>; empty if
+    /// the stack has none of the user's code. A recursion's lines are named once.
+    /// </summary>
+    public static string Locate(StackTrace stack)
     {
-        foreach (var frame in stack.GetFrames())
-        {
-            if (frame.GetMethod() is not { } method || !IsUserCode(method)) continue;
-
-            var name = SourceNameOf(method);
-            var file = frame.GetFileName();
-            var line = frame.GetFileLineNumber();
-            return file is not null && line > 0 ? $"{name} ({Path.GetFileName(file)}, line {line})" : name;
-        }
-
-        return null;
+        var places = ListPlaces(stack).Distinct().ToList();
+        return places.Count == 0 ? "" : $" in {string.Join(CallerSeparator, places)}";
     }
 
     /// <summary>
-    /// The words <c> in Receive (cell 3, line 7)</c>; empty if the reader's code did not throw. A
-    /// browser's stack traces have no lines, so the page notes the line in the exception
-    /// (<c>Workbook.Browser/CellLine.cs</c>).
+    /// The same words for an exception. A browser's stack traces have no lines, so the page notes
+    /// the lines in the exception (<c>Workbook.Browser/CellLine.cs</c>).
     /// </summary>
     public static string Locate(Exception exception)
     {
-        var line = exception.Data["Workbook.Place"] as string;
-        var method = Of(new StackTrace(exception, fNeedFileInfo: line is null));
-        var methodText = method is null ? "" : $" in {method}";
-        var lineText = line is null ? "" : $" ({line})";
-        return methodText + lineText;
+        if (exception.Data["Workbook.Places"] is not string[] lines)
+            return Locate(new StackTrace(exception, fNeedFileInfo: true));
+
+        var method = Of(new StackTrace(exception));
+        var innermostPlace = method is null ? $" ({lines[0]})" : $" in {method} ({lines[0]})";
+        return string.Join(CallerSeparator, [innermostPlace, .. lines[1..]]);
     }
 
     /// <summary>Whether the reader's code made the innermost call into .NET.</summary>
@@ -104,6 +103,11 @@ internal static class CodePlace
             // A cell's own statements are in a method that the reader never wrote.
             if (name.Contains("<<Initialize>>", StringComparison.Ordinal)) return "the script";
 
+            // A local function is called <Outer>g__Inner|0_0.
+            if (name.Split(">g__") is [_, .., var local]) return local.Split('|')[0];
+
+            if (name.Contains("<.cctor>", StringComparison.Ordinal)) return "a static initializer";
+
             var closingBracket = name.IndexOf('>', StringComparison.Ordinal);
             if (name.StartsWith('<') && closingBracket > 1) return name[..closingBracket].TrimStart('<');
 
@@ -115,6 +119,19 @@ internal static class CodePlace
         }
 
         return method.Name == ".ctor" ? "its constructor" : method.Name;
+    }
+
+    private static IEnumerable<string> ListPlaces(StackTrace stack)
+    {
+        foreach (var frame in stack.GetFrames())
+        {
+            if (frame.GetMethod() is not { } method || !IsUserCode(method)) continue;
+
+            var name = SourceNameOf(method);
+            var file = frame.GetFileName();
+            var line = frame.GetFileLineNumber();
+            yield return file is not null && line > 0 ? $"{name} ({Path.GetFileName(file)}, line {line})" : name;
+        }
     }
 
     private static Owner OwnerOf(Assembly assembly) =>

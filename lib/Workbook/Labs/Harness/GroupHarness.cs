@@ -74,7 +74,8 @@ public abstract class GroupHarness : Harness
     public NodeId PickServer() => Random.Pick(_servers);
 
     /// <summary>Asks a server for its term, and whether it leads.</summary>
-    public (long Term, bool IsLeader) GetState(NodeId server) => CallPeer(server, static peer => peer.GetState());
+    public (long Term, bool IsLeader) GetState(NodeId server) =>
+        CallPeer(server, "GetState()", static peer => peer.GetState());
 
     /// <summary>
     /// Waits until one of the connected servers leads, up to about 5 s as in the labs. Returns the
@@ -103,7 +104,7 @@ public abstract class GroupHarness : Harness
     public long MeasureLogBytes() => _servers.Max(MeasureLogBytes);
 
     /// <summary>The log on a server's disk, in bytes.</summary>
-    public long MeasureLogBytes(NodeId server) => CallPeer(server, static peer => peer.LogBytes);
+    public long MeasureLogBytes(NodeId server) => CallPeer(server, "LogBytes", static peer => peer.LogBytes);
 
     /// <summary>The peer on that server; null while it is down.</summary>
     internal RaftPeer? PeerOf(NodeId server) => (Run[server].Process as Replica)?.Raft;
@@ -160,14 +161,21 @@ public abstract class GroupHarness : Harness
         .Select(leader => $"{leader} has led without sending a request. A candidate must ask the others for votes.")
         .FirstOrDefault();
 
-    /// <summary>
-    /// Calls a peer on its own node, so that its awaits and exceptions belong to that node.
-    /// </summary>
-    private protected T? CallPeer<T>(NodeId server, Func<RaftPeer, T> call)
+    /// <summary>A peer's answer; the default while its server is down.</summary>
+    private protected T? CallPeer<T>(NodeId server, string member, Func<RaftPeer, T> call)
     {
         T? answer = default;
-        if (PeerOf(server) is { } peer) Run[server].Host!.RunCode(() => answer = call(peer));
+        if (PeerOf(server) is { } peer) CallMember(server, member, () => answer = call(peer));
         return answer;
+    }
+
+    private protected override string DescribeRunningCode()
+    {
+        // A message for Raft may have led into the service.
+        if (Run.LastActiveNode?.Process is Replica { Raft.RunningServiceMethod: { } method } replica
+            && !CodePlace.IsLibraryCode(replica.Service.GetType()))
+            return $"It is in {method}, or in a method that it calls.";
+        return base.DescribeRunningCode();
     }
 
     /// <summary>s1, s2…</summary>

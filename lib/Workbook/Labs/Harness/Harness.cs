@@ -38,6 +38,7 @@ public abstract class Harness
     private const int NoOwnerThread = 0;
 
     private readonly ScriptContext _context;
+    private readonly RunningCode _runningCode;
     private LabFailure? _failure;
     private ReplayRecorder? _recorder;
     private long _currentSecond;
@@ -56,10 +57,15 @@ public abstract class Harness
     protected Harness(HarnessOptions options)
     {
         Options = options;
-        Run = new Simulation(options.Schedule, ReliableNetwork) { OwnerThreadId = Environment.CurrentManagedThreadId };
+        Run = new Simulation(options.Schedule, ReliableNetwork)
+        {
+            OwnerThreadId = Environment.CurrentManagedThreadId,
+            MaxWaitsPerEvent = 10_000,
+        };
         Random = Run.Random.Fork("test");
         _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
+        _runningCode = new RunningCode(Run);
         PrintedLines.CaptureConsole(Run);
         options.Watchdog?.BeginRun(this);
     }
@@ -210,7 +216,10 @@ public abstract class Harness
         try
         {
             var needsMonitor = Options.ExplainsFailure || (Options.LooksForWarnings && this is RaftHarness);
-            if (needsMonitor && Options.ShrinkSearch is null) Monitor = NewMonitor();
+
+            // Of a search's attempts, only the last one is shown, and it keeps its whole trace.
+            var isShown = Options.ShrinkSearch is null || Options.TraceLimit == TraceLimit.Unlimited;
+            if (needsMonitor && isShown) Monitor = NewMonitor();
             BootServers();
 
             Task? script = null;
@@ -278,10 +287,38 @@ public abstract class Harness
         + $"Machines sleep in real time (use await Sleep), or compute for long; the last one was {server}. "
         + "Or this computer is very busy: then run the test again.";
 
-    private string DescribeStandstill(string server) =>
-        $"{server} has not come back from its own code for {FormatSeconds(EventTimeout)} s of real time, "
-        + "and virtual time stands still meanwhile. It loops without ever awaiting, or blocks the one thread there is "
-        + "(.Result, .Wait(), a thread put to sleep, a lock): use await, Sleep, After.";
+    private string DescribeStandstill(string server)
+    {
+        if (Options.Watchdog?.LoopPlace is { } place)
+        {
+            return $"{server} never leaves a loop{place}. Virtual time stands still meanwhile, so give the loop "
+                + "an end, or let it wait with await Sleep(…).";
+        }
+
+        return $"{server} has not come back from its own code for {FormatSeconds(EventTimeout)} s of real time, "
+            + $"and virtual time stands still meanwhile. {DescribeRunningCode()} Check that each loop there can end. "
+            + "Code that waits must use await, and not a loop, .Result, .Wait(), a lock or a sleeping thread.";
+    }
+
+    /// <summary>One sentence that names the handler of a run that hangs.</summary>
+    private protected virtual string DescribeRunningCode() =>
+        _runningCode.Describe() ?? "It is in a constructor, or in a method that the test has just called.";
+
+    /// <summary>
+    /// Calls a member of a process on its own node, so that its awaits, exceptions and hangs belong
+    /// to that node.
+    /// </summary>
+    private protected void CallMember(NodeId node, string member, Action call) =>
+        NameCall(member, () => Run[node].Host!.RunCode(call));
+
+    /// <summary>Makes a call, and names its member if it hangs.</summary>
+    private protected void NameCall(string member, Action call)
+    {
+        var outerMember = _runningCode.CalledMember;
+        _runningCode.CalledMember = member;
+        call();
+        _runningCode.CalledMember = outerMember;
+    }
 
     /// <summary>
     /// The property of Figure 3 that broke first, and after how many events; for the table of
@@ -351,7 +388,12 @@ public abstract class Harness
             Faults = [.. _steps],
             CreateReplay = recorder is null ? null : recorder.ToReplay,
         };
-        if (failure is not null) scenario = ToCounterexample(scenario, test, failure);
+        ShrinkSearch? search = null;
+        if (failure is not null)
+        {
+            search = Options.ShrinkSearch ?? new ShrinkSearch(failure, Run.Events);
+            scenario = ToCounterexample(scenario, test, failure, search);
+        }
 
         return new LabRun(test.Name, Run.Seed, scenario)
         {
@@ -360,13 +402,13 @@ public abstract class Harness
             MonitoringObstacle = Monitor?.MonitoringObstacle,
             Figure3 = Figure3,
             Origin = (test, Options),
+            Search = search,
         };
     }
 
     /// <summary>Adds the clients' history to a failed run, and the means to shrink it.</summary>
-    private ScenarioRun ToCounterexample(ScenarioRun scenario, LabTest test, LabFailure failure)
+    private ScenarioRun ToCounterexample(ScenarioRun scenario, LabTest test, LabFailure failure, ShrinkSearch search)
     {
-        var search = Options.ShrinkSearch ?? new ShrinkSearch(failure, Run.Events);
         var history = ClientHistory;
         return scenario with
         {

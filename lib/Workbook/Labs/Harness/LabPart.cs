@@ -42,6 +42,13 @@ public sealed class LabPart<TMake> : IDisplay
         TMake? make = null, int seeds = 20, [CallerArgumentExpression(nameof(make))] string expression = "") =>
         LabReport.Of(Title, [.. _scripts.Select(script => BindScript(script, make, expression))], seeds);
 
+    /// <summary>This part for a test framework, which asks for one test at a time.</summary>
+    /// <param name="make">Makes one server.</param>
+    /// <param name="seeds">The number of seeds per test; at least 1.</param>
+    /// <exception cref="ArgumentOutOfRangeException">There are no seeds.</exception>
+    public LabSuite ToSuite(TMake make, int seeds = 20) =>
+        new(Title, [.. _scripts.Select(script => BindScript(script, make, expression: ""))], seeds);
+
     /// <summary>One of the tests in this part.</summary>
     /// <param name="name">The test's name.</param>
     /// <param name="make">Makes one server; the library's own when left out.</param>

@@ -5,9 +5,10 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Plays runs on its own threads, and gives up on a run whose server never returns. That thread is
-/// left behind, and ends at its next event if it ever reaches one. .NET can abort a thread from
-/// outside, but that sometimes kills the whole program.
+/// Plays runs on its own threads, and gives up on a run whose server never returns. In our kernel,
+/// the cell's loop then ends by itself. Elsewhere, the thread is left behind, and ends at its next
+/// event if it ever reaches one. .NET can abort a thread from outside, but that sometimes kills the
+/// whole program.
 /// </summary>
 internal static class LabRunner
 {
@@ -153,10 +154,14 @@ internal static class LabRunner
         {
             try
             {
-                results[index] = test.Play(optionsPerRun[index] with { Watchdog = watchdog });
+                var run = LoopIterations.Watch(
+                    () => test.Play(optionsPerRun[index] with { Watchdog = watchdog }),
+                    _ => watchdog.EndLoopIfStopped());
+                if (watchdog.IsStopped) return;
+                results[index] = run;
 
                 // Endless recursion takes long to unwind, and the other seeds would show the same.
-                if (index == 0 && results[0]!.Failure is { CanBeRepeated: false }) _isGivenUp = true;
+                if (index == 0 && run.Failure is { CanBeRepeated: false }) _isGivenUp = true;
             }
             catch (Exception error)
             {
@@ -230,7 +235,8 @@ internal static class LabRunner
         {
             _watchdog.Stop();
             var isFirstAttempt = _index != _retryIndex;
-            if (isFirstAttempt && _thread.Join(harness.EventTimeout))
+            var hasEnded = _thread.Join(harness.EventTimeout);
+            if (isFirstAttempt && hasEnded)
             {
                 new Worker(_queue, _index).WatchThread();
                 return;

@@ -18,6 +18,9 @@ internal sealed class ShrinkSearch(LabFailure failure, long events)
     /// </summary>
     public long FewestEvents { get; private set; } = events;
 
+    /// <summary>The failure of the smallest run so far.</summary>
+    public LabFailure SmallestFailure { get; private set; } = failure;
+
     /// <summary>Whether enough has been played; a picture need not be perfect.</summary>
     public bool IsBudgetSpent => _eventsSpent > _eventBudget;
 
@@ -30,9 +33,13 @@ internal sealed class ShrinkSearch(LabFailure failure, long events)
 
     /// <summary>Whether the run fails in the same way, and is not longer.</summary>
     public bool IsAcceptable(LabRun run) =>
-        run.Failure?.Kind == failure.Kind && run.Scenario.Run.Events <= FewestEvents;
+        run.Failure?.Kind == SmallestFailure.Kind && run.Scenario.Run.Events <= FewestEvents;
 
     public void ChargeBudget(LabRun run) => _eventsSpent += run.Scenario.Run.Events;
 
-    public void RecordSmallest(LabRun run) => FewestEvents = run.Scenario.Run.Events;
+    public void RecordSmallest(LabRun run)
+    {
+        FewestEvents = run.Scenario.Run.Events;
+        SmallestFailure = run.Failure!;
+    }
 }

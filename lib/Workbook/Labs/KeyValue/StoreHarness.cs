@@ -52,7 +52,8 @@ public sealed class StoreHarness : ClerkHarness
     /// <summary>
     /// The largest snapshot on any server's disk, in bytes; 0 when there is none.
     /// </summary>
-    public long SnapshotBytes() => Servers.Max(server => CallPeer(server, static peer => peer.SnapshotBytes));
+    public long SnapshotBytes() =>
+        Servers.Max(server => CallPeer(server, "SnapshotBytes", static peer => peer.SnapshotBytes));
 
     private protected override RuleMonitor NewMonitor() => new StoreMonitor(this);
 

@@ -102,7 +102,14 @@ public sealed class MapReduceHarness : Harness
         }
     }
 
-    private bool IsDone => Run[Coordinator].Process is not LabCoordinator coordinator || coordinator.IsDone;
+    private bool AskIsDone()
+    {
+        if (Run[Coordinator].Process is not LabCoordinator coordinator) return true;
+
+        var isDone = false;
+        CallMember(Coordinator, "IsDone", () => isDone = coordinator.IsDone);
+        return isDone;
+    }
 
     /// <summary>A file with a dot in its name is temporary.</summary>
     private static bool IsOutputFile(string name) =>
@@ -114,7 +121,7 @@ public sealed class MapReduceHarness : Harness
     /// <param name="timeout">The test fails when it takes longer.</param>
     internal async Task FinishJob(TimeSpan timeout)
     {
-        if (!await WaitUntil(() => IsDone, timeout))
+        if (!await WaitUntil(AskIsDone, timeout))
         {
             var exitedWorkers = Workers.Where(HasExited).Select(worker => worker.Name).ToList();
             var hint = exitedWorkers.Count == 0

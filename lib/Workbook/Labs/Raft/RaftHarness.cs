@@ -68,7 +68,7 @@ public sealed class RaftHarness : GroupHarness
     {
         _submittedCommands.Add(command);
         RaftMonitor?.BeforeStart(server, command);
-        var result = CallPeer(server, peer => peer.Start(command));
+        var result = CallPeer(server, "Start(command)", peer => peer.Start(command));
         RaftMonitor?.AfterStart(server, command, result.Index, result.IsLeader);
         if (result is { IsLeader: true, Index: < 1 })
         {
@@ -299,7 +299,7 @@ public sealed class RaftHarness : GroupHarness
             if (!TakesSnapshots || server == ServerWithoutSnapshots || !IsSnapshotIndex(index)) return;
 
             RaftMonitor?.BeforeSnapshot(server, index);
-            PeerOf(server)!.Snapshot(index, SnapshotAt(index));
+            NameCall("Snapshot(index, state)", () => PeerOf(server)!.Snapshot(index, SnapshotAt(index)));
         }
     }
 
@@ -308,7 +308,7 @@ public sealed class RaftHarness : GroupHarness
     {
         var index = LastAppliedOf(server);
         RaftMonitor?.BeforeSnapshot(server, index);
-        Run[server].Host!.RunCode(() => PeerOf(server)!.Snapshot(index, SnapshotAt(index)));
+        CallMember(server, "Snapshot(index, state)", () => PeerOf(server)!.Snapshot(index, SnapshotAt(index)));
     }
 
     internal void OnRestore(NodeId server, long index, string state)

@@ -1,5 +1,4 @@
 using Workbook.Draw;
-using Workbook.Sim;
 using static System.Net.WebUtility;
 
 namespace Workbook.Labs;
@@ -46,12 +45,11 @@ internal static class FailedRuns
         lock (RecentRuns) original = RecentRuns.Find(entry => entry.Key == key).Run;
         if (original?.Origin is null) throw new FormatException("This run is no longer in memory: run the cell again.");
 
-        var run = wantsShrunk ? RecordShrunkRun(original) : RecordWholeRun(original);
+        var run = wantsShrunk ? original.Shrink().WithRecording() : original.RecordWholeRun();
         if (run.Passed || run.Scenario.CreateReplay is null)
             throw new FormatException("The same seed gives another run now. Does your code keep static state?");
 
-        // Only the whole run has the moment that a monitor has found.
-        var breach = run.IsShrunk ? null : run.Failure?.Breach;
+        var breach = run.Failure?.Breach;
         var hasTriedToShrink = wantsShrunk && !original.IsShrunk;
         var isSmaller = run.Scenario.Run.Events < original.Scenario.Run.Events;
         var remark = "";
@@ -59,20 +57,9 @@ internal static class FailedRuns
         else if (hasTriedToShrink && !isSmaller) remark = "The failure needs all of this run.";
 
         var attributes = $"data-sentence=\"{HtmlEncode(run.Message)}\" data-remark=\"{HtmlEncode(remark)}\" "
+            + $"data-steps=\"{HtmlEncode(run.DescribeSteps())}\" data-code=\"{HtmlEncode(run.ReproCode)}\" "
             + $"data-trouble=\"{breach?.At.SinceStart.Ticks}\"";
         var replay = run.Replay().ToMimeBundle().Html;
         return $"<div {attributes}>{replay}\n{run.RenderPrintedLines()}\n{run.RenderPictures()}</div>";
-    }
-
-    private static LabRun RecordShrunkRun(LabRun run)
-    {
-        var shrunkRun = run.IsShrunk ? run : run.Shrink();
-        return shrunkRun.WithRecording();
-    }
-
-    private static LabRun RecordWholeRun(LabRun run)
-    {
-        var (test, options) = run.Origin!.Value;
-        return test.Run(options with { TraceLimit = TraceLimit.Unlimited, ExplainsFailure = true });
     }
 }

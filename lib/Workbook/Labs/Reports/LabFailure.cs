@@ -61,6 +61,12 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
     };
 
     /// <summary>
+    /// Whether the monitors of two runs blame the same rules, or both blame none.
+    /// </summary>
+    public bool BlamesSameRules(LabFailure other) =>
+        (LikeliestBreach?.Rules ?? []).SequenceEqual(other.LikeliestBreach?.Rules ?? []);
+
+    /// <summary>
     /// The failure in the form that pictures need. Without a checker's verdict, its property has
     /// only a headline. A failure that is not certain, such as a missing leader, counts as one of
     /// liveness.

@@ -20,16 +20,23 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     public LabRun? Counterexample { get; private init; }
 
     /// <summary>
-    /// Whether the test was skipped, because servers of earlier runs still loop and occupy all
-    /// cores.
+    /// Whether the test was skipped, because an earlier test of its part hangs, or because servers
+    /// of earlier runs still loop and occupy all cores.
     /// </summary>
-    public bool IsSkipped { get; private init; }
+    public bool IsSkipped => SkipReason is not null;
 
     /// <summary>The failure in a sentence; empty if nothing went wrong.</summary>
-    public string Message => IsSkipped
-        ? "Not run: servers of earlier tests loop forever, in code that cannot be ended, and hold all cores. Fix that, "
-            + "and restart the kernel."
-        : Counterexample?.Message ?? "";
+    public string Message => SkipReason ?? Counterexample?.Message ?? "";
+
+    private string? SkipReason { get; init; }
+
+    /// <summary>Whether a run was given up, because it took too much real time.</summary>
+    internal bool Hangs => Counterexample?.Failure is { IsAbandoned: true };
+
+    /// <summary>
+    /// An error in a task that nobody awaits, as a sentence; null if there is none.
+    /// </summary>
+    internal string? LostError { get; private init; }
 
     /// <summary>
     /// The kind of failure, in a word or two; null without one. A report groups tests by it.
@@ -42,10 +49,8 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// <summary>The situations that the test reached, each with its number of runs.</summary>
     public IReadOnlyDictionary<string, int> SometimesReached { get; private init; } = new Dictionary<string, int>();
 
-    /// <summary>
-    /// The line that repeats the counterexample, with all its steps; null when none failed.
-    /// </summary>
-    public string? ReproCode => Counterexample is { } run ? Test.FormatReproCode(run.Seed) : null;
+    /// <summary>The line that repeats the counterexample; null when none failed.</summary>
+    public string? ReproCode => Counterexample?.ReproCode;
 
     /// <summary>The lines that the servers have printed in all runs together.</summary>
     internal long PrintedLineCount { get; private init; }
@@ -63,9 +68,16 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// Whether a failure of that kind will be drawn. Its run is then shrunk, which takes longer
     /// than the test itself.
     /// </param>
-    internal static LabOutcome Of(LabTest test, int seeds, Figure3Mode figure3, Func<string, bool> isDrawn)
+    /// <param name="earlierOutcomes">Those of the same part. A part ends at its first hang.</param>
+    internal static LabOutcome Of(
+        LabTest test,
+        int seeds,
+        Figure3Mode figure3,
+        Func<string, bool> isDrawn,
+        IEnumerable<LabOutcome>? earlierOutcomes = null)
     {
-        if (LabRunner.AreCoresBlocked) return new LabOutcome(test, Runs: 0, Failed: 0) { IsSkipped = true };
+        if (FindSkipReason(earlierOutcomes ?? []) is { } reason)
+            return new LabOutcome(test, Runs: 0, Failed: 0) { SkipReason = reason };
 
         List<string> failureKinds = [];
         List<string> reachedSituations = [];
@@ -87,8 +99,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
                 if (run.Passed) continue;
 
                 failureKinds.Add(run.Failure!.Kind);
-                if (smallestFailure is null || run.Scenario.Run.Events < smallestFailure.Scenario.Run.Events)
-                    smallestFailure = run;
+                if (smallestFailure is null || IsBetterExample(run, smallestFailure)) smallestFailure = run;
             }
 
             if (runs.Exists(run => run.Failure is { CanBeRepeated: false })) break;
@@ -104,10 +115,34 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
             FailuresByKind = failureKinds.CountBy(kind => kind).ToDictionary(),
             SometimesReached = reachedSituations.CountBy(situation => situation).ToDictionary(),
             PrintedLineCount = printedLines,
+            LostError = FindLostError(smallestFailure ?? firstRun),
             Warning = firstRun?.Warning,
             MonitoringObstacle = firstRun?.MonitoringObstacle,
         };
     }
+
+    private static string? FindSkipReason(IEnumerable<LabOutcome> earlierOutcomes)
+    {
+        if (earlierOutcomes.FirstOrDefault(outcome => outcome.Hangs) is { } hang)
+            return $"Not run, because {hang.Test.Name} hangs.";
+        if (!LabRunner.AreCoresBlocked) return null;
+        return "Not run: servers of earlier tests loop forever, and hold all cores. Fix that loop. "
+            + "In a notebook, restart the kernel, too.";
+    }
+
+    /// <summary>
+    /// The search collects garbage, so a run that already shows an exception skips it.
+    /// </summary>
+    private static string? FindLostError(LabRun? run) =>
+        run?.Failure?.Kind == LabFailures.Exception ? null : run?.Scenario.Run.FindLostError();
+
+    /// <summary>
+    /// A hang comes first, because it ends the part. Otherwise, shorter is better.
+    /// </summary>
+    private static bool IsBetterExample(LabRun run, LabRun other) =>
+        run.Failure!.IsAbandoned == other.Failure!.IsAbandoned
+            ? run.Scenario.Run.Events < other.Scenario.Run.Events
+            : run.Failure.IsAbandoned;
 
     /// <summary>
     /// Plays a failed run again. If it will be drawn, keeps its trace and shrinks it.
@@ -127,6 +162,10 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
         if (secondRun.Message != failedRun.Message && failedRun.Failure.Kind != LabFailures.Standstill)
             return secondRun.MarkUnrepeatable(failedRun.Message!);
         if (!isDrawn || secondRun.Failure?.Kind == LabFailures.Standstill) return secondRun;
-        return secondRun.Shrink();
+
+        // The hint quotes this run. A smaller one that breaks another rule would not show its
+        // moment.
+        var shrunkRun = secondRun.Shrink();
+        return shrunkRun.Failure!.BlamesSameRules(secondRun.Failure!) ? shrunkRun : secondRun;
     }
 }

@@ -41,8 +41,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     internal static LabReport Of(
         string title, IReadOnlyList<LabTest> tests, int seeds, Figure3Mode figure3 = Figure3Mode.Off)
     {
-        if (seeds < 1)
-            throw new ArgumentOutOfRangeException(nameof(seeds), seeds, "Run the tests from at least one seed.");
+        RequireSeeds(seeds);
         var outcomes = new List<LabOutcome>();
         foreach (var test in tests)
         {
@@ -52,11 +51,16 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
             var seenKinds = outcomes.Select(outcome => outcome.FailureKind).OfType<string>().ToHashSet();
             outcomes.Add(LabOutcome.Of(
                 test, seeds, figure3,
-                isDrawn: kind => seenKinds.Count < MaxDrawnFailures && !seenKinds.Contains(kind)));
+                isDrawn: kind => seenKinds.Count < MaxDrawnFailures && !seenKinds.Contains(kind),
+                earlierOutcomes: outcomes));
         }
 
         return new(title, outcomes);
     }
+
+    internal static int RequireSeeds(int seeds) => seeds >= 1
+        ? seeds
+        : throw new ArgumentOutOfRangeException(nameof(seeds), seeds, "Run the tests from at least one seed.");
 
     /// <summary>Combines the reports of several parts into one.</summary>
     public static LabReport Of(string title, params IEnumerable<LabReport> parts) =>
@@ -93,8 +97,9 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         return string.Join("\n\n", paragraphs);
     }
 
-    private IEnumerable<string> WarningSentences =>
-        Warnings.Select(warning => $"A run passed, but it broke a rule. {warning}");
+    internal IEnumerable<string> WarningSentences => Outcomes.Select(outcome => outcome.LostError).OfType<string>()
+        .Take(1)
+        .Concat(Warnings.Select(warning => $"A run passed, but it broke a rule. {warning}"));
 
     private int PassedCount => Outcomes.Count(outcome => outcome.Passed);
 
@@ -124,7 +129,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         return outcome.Counterexample.ToRow(FormattableString.Invariant($"fails {outcome.Failed:N0} of {runs}"));
     }
 
-    private string? DescribeObstacle()
+    internal string? DescribeObstacle()
     {
         var obstacle = Outcomes.FirstOrDefault(outcome => outcome.MonitoringObstacle is not null)?.MonitoringObstacle;
         return obstacle is null ? null : $"Some hints and warnings may be missing, because {obstacle}.";

@@ -47,7 +47,15 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>The test and the settings that made this run, before any shrinking.</summary>
     internal (LabTest Test, HarnessOptions Options)? Origin { get; init; }
 
+    /// <summary>The search that shrinks this run; null if it has passed.</summary>
+    internal ShrinkSearch? Search { get; init; }
+
     internal bool IsShrunk { get; private init; }
+
+    /// <summary>The line that repeats exactly this run, so a shrunk one is shrunk again.</summary>
+    internal string? ReproCode => Origin is { Test: var test }
+        ? test.FormatReproCode(Seed) + (IsShrunk ? ".Shrink()" : "")
+        : null;
 
     /// <summary>The number of lines that the servers have printed.</summary>
     internal long PrintedLineCount => Scenario.Run.PrintedLines?.Total ?? 0;
@@ -59,10 +67,14 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// Removes the faults, rounds and messages that the failure does not need. A run that passed is
     /// returned unchanged.
     /// </summary>
-    public LabRun Shrink() =>
-        Passed || Scenario.WithFaults is null
-            ? this
-            : this with { Scenario = Check.Shrink.Run(Scenario), IsShrunk = true };
+    public LabRun Shrink()
+    {
+        // A run that hangs or fills its stack must not be played hundreds of times.
+        if (Search is null || IsShrunk || Scenario.WithFaults is null || !Failure!.CanBeRepeated) return this;
+
+        var smallest = Check.Shrink.Run(Scenario);
+        return this with { Scenario = smallest, Failure = Search.SmallestFailure, IsShrunk = true };
+    }
 
     /// <summary>
     /// Lets you step through the run, and shows your servers' fields after each event.
@@ -76,6 +88,15 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
 
         var (test, options) = Origin.Value;
         return test.Run(options with { TraceLimit = TraceLimit.Unlimited });
+    }
+
+    /// <summary>
+    /// Plays the seed again with all its steps, its servers' states and a monitor.
+    /// </summary>
+    internal LabRun RecordWholeRun()
+    {
+        var (test, options) = Origin!.Value;
+        return test.Run(options with { TraceLimit = TraceLimit.Unlimited, ExplainsFailure = true });
     }
 
     /// <summary>
@@ -146,11 +167,12 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
         var key = Failure is { CanBeRepeated: false } ? null : FailedRuns.Keep(this);
         return new(Name, TestState.Failed, Scenario.Headline, runs)
         {
-            Paragraphs = [Message!, requirement, DescribeSteps()],
+            Paragraphs = [Message!, requirement],
+            Steps = DescribeSteps(),
             Pictures = pictures,
             Key = key,
             IsShrunk = IsShrunk,
-            ReproCode = test?.FormatReproCode(Seed),
+            ReproCode = ReproCode,
         };
     }
 

@@ -21,6 +21,9 @@ internal sealed record TestRow(string Name, TestState State, string Summary, str
     /// <summary>The paragraphs of a failed row.</summary>
     public IReadOnlyList<string> Paragraphs { get; init; } = [];
 
+    /// <summary>The test's steps in the failed run; empty if it took none.</summary>
+    public string Steps { get; init; } = "";
+
     /// <summary>The failed run's pictures as HTML, if they are drawn already.</summary>
     public string Pictures { get; init; } = "";
 
@@ -110,7 +113,9 @@ internal sealed record TestTable(string Heading, IReadOnlyList<TestRow> Rows)
         var details = row.Paragraphs.Skip(1).Select(text => RenderParagraph("tt-small", text));
         var repeat = row.ReproCode is null
             ? ""
-            : $"<p class=\"tt-small\">This line repeats the run: <code>{HtmlEncode(row.ReproCode)}</code></p>";
+            : $"<p class=\"tt-small tt-steps\">{HtmlEncode(row.Steps)}</p>"
+                + $"<p class=\"tt-small tt-repeat\">This line repeats the run: "
+                + $"<code>{HtmlEncode(row.ReproCode)}</code></p>";
         return $"<details {attributes}><summary class=\"tt-line\">{line}</summary>"
             + $"{reason}<div class=\"tt-drawer\">{row.Pictures}</div>"
             + $"{string.Concat(details)}{repeat}</details>";

@@ -45,6 +45,8 @@ function setUpFailedRow(row) {
     replay.go(firstSignStep >= 0 ? firstSignStep : replay.count - 1);
     remark.textContent = facts.remark;
     row.querySelector(".tt-why").replaceChildren(facts.sentence, " ", remark);
+    row.querySelector(".tt-steps").textContent = facts.steps;
+    row.querySelector(".tt-repeat code").textContent = facts.code;
     const jumpButtons = firstSignStep >= 0
       ? [button("The first sign", () => replay.go(firstSignStep)), " ", button("The failure", () => replay.last()), " "]
       : [];

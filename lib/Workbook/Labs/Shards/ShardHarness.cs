@@ -89,7 +89,7 @@ public sealed class ShardHarness : ClerkHarness
 
     /// <summary>Bytes of log and snapshot on the disks of all groups' servers together.</summary>
     public long MeasureGroupBytes() => Groups.SelectMany(group => group.Servers)
-        .Sum(server => CallPeer(server, static peer => peer.LogBytes + peer.SnapshotBytes));
+        .Sum(server => CallPeer(server, "LogBytes", static peer => peer.LogBytes + peer.SnapshotBytes));
 
     private protected override RuleMonitor NewMonitor() => new ShardMonitor(this);
 

@@ -61,7 +61,9 @@ public abstract class RaftPeer : Process
     {
         LastDeliveredIndex = index;
         BeforeApply?.Invoke(index, command);
+        RunningServiceMethod = nameof(ReplicatedService.Applied);
         _service?.Applied(index, command);
+        RunningServiceMethod = null;
     }
 
     /// <summary>
@@ -72,7 +74,9 @@ public abstract class RaftPeer : Process
     {
         LastDeliveredIndex = index;
         BeforeRestore?.Invoke(index);
+        RunningServiceMethod = nameof(ReplicatedService.Restored);
         _service?.Restored(index, state);
+        RunningServiceMethod = null;
     }
 
     /// <summary>
@@ -103,6 +107,9 @@ public abstract class RaftPeer : Process
 
     /// <summary>The last index that the service has got since this boot.</summary>
     internal long LastDeliveredIndex { get; private set; }
+
+    /// <summary>The service's method that the peer is calling, for the report of a hang.</summary>
+    internal string? RunningServiceMethod { get; private set; }
 
     /// <summary>Lets a lab see each command before the service does.</summary>
     internal Action<long, string>? BeforeApply { get; set; }

@@ -156,6 +156,30 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task An_exception_lists_all_lines_and_a_shrunk_replay_gets_its_own_repeating_line()
+    {
+        await using var open = await OpenWorkbenchAsync("""
+            class MyRaft(IReadOnlyList<NodeId> servers) : RaftPeer
+            {
+                protected override void Start() { After(1.Seconds(), Outer); }
+                void Outer() { Inner(); }
+                void Inner() { Console.WriteLine(servers[9]); }
+                protected override void Receive(Message message, Sender from) { }
+                public override (long Term, bool IsLeader) GetState() => (0, false);
+                public override (long Index, long Term, bool IsLeader) Start(string command) => default;
+            }
+            """);
+        await ChoosePartAsync(open.Page, "2A", "Lab2.A.Run(servers => new MyRaft(servers), seeds: 1)");
+        await open.Page.Keyboard.PressAsync("Control+Enter");
+
+        var row = open.Page.Locator(".workbench details.tt-row").First;
+        await row.Locator("> summary").ClickAsync(new() { Timeout = Timeout.Timeout });
+        await Expect(row.Locator(".tt-why")).ToContainTextAsync("(line 5 of MyRaft), called from line 4 of MyRaft");
+        await row.GetByText("Leave out what it does not need").ClickAsync(new() { Timeout = Timeout.Timeout });
+        await Expect(row.Locator(".tt-repeat")).ToContainTextAsync(".Run(0).Shrink()", Soon);
+    }
+
+    [Fact]
     public async Task A_students_own_raft_plays_on_the_stage_and_its_link_runs_only_when_asked()
     {
         await using var open = await OpenWorkbenchAsync(StudentsRaft);

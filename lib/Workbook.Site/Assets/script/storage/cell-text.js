@@ -92,7 +92,7 @@ export const cellText = (function cellText() {
   // .NET names a place as "cell 8, line 3" (CellLine.cs), but a page shows no numbers of cells.
   /** @type {(text: string, runningCell?: PageElement | null) => string} */
   function namePlaces(text, runningCell = null) {
-    return text.replace(/(\(|\bat |\bin )cell (\d+), (line \d+)/g, (match, prefix, number, line) => {
+    return text.replace(/(\(|\bat |\bin |\bfrom )cell (\d+), (line \d+)/g, (match, prefix, number, line) => {
       const cell = states[Number(number) - 1]?.cell;
       if (!cell) return match;
 

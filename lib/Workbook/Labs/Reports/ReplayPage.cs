@@ -1,20 +1,31 @@
 using System.Net;
 using Workbook.Draw;
-using Workbook.Labs;
 using Workbook.Sim;
 
-namespace Workbook.GoLab;
+namespace Workbook.Labs;
 
 /// <summary>A moment at which a server did something wrong, perhaps without harm.</summary>
 /// <param name="Property">The property that the replay shows as broken from then on.</param>
-internal sealed record Trouble(string Property, string Text, Instant At);
+internal sealed record Trouble(string Property, string Text, Instant At)
+{
+    public const string RulesProperty = "the servers keep the rules";
+
+    public static Trouble FirstSignOf(Breach breach) =>
+        new(RulesProperty, $"The first sign of trouble: {breach.Fact}.", breach.At);
+}
 
 /// <summary>A finding and its replay, as a page that needs no other file.</summary>
 internal static class ReplayPage
 {
-    public static string Render(string title, IEnumerable<string> lines, LabRun recording, Trouble? trouble)
+    /// <param name="title">The page's heading, as HTML.</param>
+    /// <param name="lines">The paragraphs above the replay.</param>
+    /// <param name="recording">The run.</param>
+    /// <param name="trouble">The moment at which the replay opens; null for the failure.</param>
+    /// <param name="showsSource">Whether each step shows the C# that it ran.</param>
+    public static string Render(
+        string title, IEnumerable<string> lines, LabRun recording, Trouble? trouble, bool showsSource)
     {
-        var replay = MarkReplay(recording, trouble);
+        var replay = MarkReplay(recording, trouble, showsSource);
         var paragraphs = lines.Append(recording.DescribeSteps())
             .Select(line => $"<p>{WebUtility.HtmlEncode(line)}</p>");
         return $$"""
@@ -37,11 +48,10 @@ internal static class ReplayPage
     }
 
     /// <summary>A replay marks each broken property, and opens just before the first one.</summary>
-    private static Replay MarkReplay(LabRun recording, Trouble? trouble)
+    private static Replay MarkReplay(LabRun recording, Trouble? trouble, bool showsSource)
     {
-        // The steps would show our own C# as their source.
         var replay = recording.Replay();
-        var steps = replay.Steps.Select(step => step with { Source = null }).ToList();
+        var steps = replay.Steps.Select(step => showsSource ? step : step with { Source = null }).ToList();
         steps.Add(new ReplayStep(recording.Scenario.Run.Now.SinceStart, "the test ends"));
 
         if (trouble is not null)
