@@ -1,0 +1,83 @@
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Jupyter;
+
+/// <summary>A student's mistakes in a lab, in our kernel.</summary>
+[Slow]
+public sealed class LabInKernelTests : IDisposable
+{
+    private const string Tests = "Workbook.Labs.Lab2.A.Run(servers => new MyRaft(), seeds: 2)";
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task An_endless_loop_is_ended_at_its_line_and_the_next_run_works()
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+        await notebook.ShowAsync(Raft("while (true) Turns++;"));
+
+        // Abandoned threads would soon block the cores, and then no test would run.
+        for (var round = 0; round < 3; round++)
+        {
+            Assert.Matches(
+                @"never leaves a loop in Work \(cell 2, line 6\), called from Start \(cell 2, line 4\)",
+                await notebook.ShowAsync(Tests));
+        }
+
+        await notebook.ShowAsync("""
+            var turns = MyRaft.Turns;
+            Thread.Sleep(200);
+            if (MyRaft.Turns != turns) throw new Exception("The loop goes on.");
+            """);
+        await notebook.ShowAsync(Raft(""));
+        Assert.Contains("Nobody leads", await notebook.ShowAsync(Tests));
+    }
+
+    [Fact]
+    public async Task No_cell_runs_the_earlier_version_of_a_class_that_does_not_compile()
+    {
+        string[] uses = [Tests, "make()", "Make()", "new Subclass()", "assigned()"];
+        await using var notebook = await OpenNotebook.StartAsync();
+        await notebook.ShowAsync(Raft(""));
+        await notebook.ShowAsync("""
+            Func<RaftPeer> make = () => new MyRaft();
+            Func<RaftPeer> assigned = null;
+            RaftPeer Make() => make();
+            class Subclass : MyRaft;
+            assigned = Make;
+            """);
+
+        string[] brokenCells = [Raft("unknown++;"), Raft("if ("), "class Open {" + Raft(""), "namespace A;" + Raft("")];
+        foreach (var cell in brokenCells)
+        {
+            await notebook.RunAsync(cell);
+            foreach (var use in uses) Assert.Contains("MyRaft did not compile", $"{await notebook.RunAsync(use)}");
+            await notebook.ShowAsync("Workbook.Labs.Lab2.A.Test(\"TestReElection\").Run(0)");
+
+            await notebook.ShowAsync(Raft(""));
+            await notebook.ShowAsync(Tests);
+        }
+
+        await notebook.RunAsync(Load(Raft("unknown++;")));
+        Assert.Contains("MyRaft did not compile", $"{await notebook.RunAsync(Tests)}");
+        await notebook.ShowAsync(Load(Raft("")) + Tests);
+    }
+
+    private string Load(string code) =>
+        $"#load \"{_folder.Write("MyRaft.cs", $"using Workbook.Raft; using Workbook.Sim;\n{code}")}\"\n";
+
+    private static string Raft(string work) => $$"""
+        class MyRaft : RaftPeer
+        {
+            public static long Turns;
+            protected override void Start() { Work(); }
+            protected override void Receive(Message message, Sender from) { }
+            void Work() { {{work}} }
+            public override (long Term, bool IsLeader) GetState() => (0, false);
+            public override (long Index, long Term, bool IsLeader) Start(string command) => default;
+        }
+        """;
+}
