@@ -15,9 +15,6 @@ internal sealed class CellHelp(CellEngine engine)
     private const int MaxProblems = 10;
     private const int MaxSignatures = 3;
 
-    /// <summary>A call that nobody awaits, and code that is never reached.</summary>
-    private static readonly string[] ShownWarningIds = ["CS4014", "CS0162"];
-
     /// <summary>The cells that the edited one needs. One with errors has no compilation.</summary>
     private readonly List<(string Source, CSharpCompilation? Cell)> _earlierCells = [];
     private readonly Dictionary<string, string> _summariesByLibrary = [];
@@ -72,7 +69,7 @@ internal sealed class CellHelp(CellEngine engine)
         CellEngine.ReportMissingAssemblies(model.Compilation, diagnostics);
         var problems = diagnostics
             .Where(problem => !imports.Exists(line => line.FullSpan.Contains(problem.Location.SourceSpan)))
-            .Where(problem => problem.Severity == DiagnosticSeverity.Error || ShownWarningIds.Contains(problem.Id))
+            .Where(CompilerErrors.IsShownInEditor)
             .Where(problem => areAllNamesKnown || !CompilerErrors.IsUnknownName(problem))
             .OrderByDescending(problem => problem.Severity).ThenBy(problem => problem.Location.SourceSpan.Start)
             .DistinctBy(problem => problem.Location.SourceSpan.Start).Take(MaxProblems);

@@ -31,6 +31,7 @@ function open(...texts) {
   const keep = name => (first, provider) => editor[name] = provider ?? first;
   const vscode = {
     CompletionItemKind: { Property: 9 },
+    DiagnosticSeverity: { Error: 0, Warning: 1 },
     Diagnostic: Array, Location: Array, Position: Array, Range: Array,
     languages: {
       match: (selector, document) => selector.language === document.languageId,
@@ -87,7 +88,7 @@ test("a definition's cell is counted without the Markdown", async () => {
 
 test("errors appear after a pause, unless the reader has typed on", async () => {
   const editor = open("out of sight", "# Words", "wrong");
-  editor.answer = { errors: [{ start: 0, end: 5, code: "CS0103", message: "No such name" }] };
+  editor.answer = { errors: [{ start: 0, end: 5, code: "CS0103", message: "No such name" }, { isWarning: true }] };
 
   const overtaken = editor.pause();
   editor.edit();
@@ -96,7 +97,8 @@ test("errors appear after a pause, unless the reader has typed on", async () => 
 
   await editor.pause();
   assert.deepEqual([...editor.errors.keys()], [2]);
-  assert.deepEqual([...editor.errors.get(2)[0]], [[0, 5], "No such name"]);
+  assert.deepEqual([...editor.errors.get(2)[0]], [[0, 5], "No such name", 0]);
+  assert.equal(editor.errors.get(2)[1][2], 1);
 });
 
 test("a kernel is found once it is installed, and starts again after a crash", async context => {

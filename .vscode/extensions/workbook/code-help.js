@@ -3,7 +3,8 @@
 const { homedir } = require("node:os");
 const { dirname } = require("node:path");
 const {
-  CompletionItemKind, Diagnostic, languages, Location, MarkdownString, Position, Range, Uri, window, workspace,
+  CompletionItemKind, Diagnostic, DiagnosticSeverity, languages, Location, MarkdownString, Position, Range, Uri,
+  window, workspace,
 } = require("vscode");
 const { Kernel } = require("./kernel.js");
 
@@ -90,9 +91,14 @@ async function check() {
     if (!visible.includes(document) && !errors.get(document.uri)?.length) continue;
     const answer = await ask("errors", document, 0);
     if (thisCheck !== nextCheck) return;
-    errors.set(document.uri, answer.errors?.map(({ start, end, code, message }) => Object.assign(
-      new Diagnostic(new Range(document.positionAt(start), document.positionAt(end)), message), { code })));
+    errors.set(document.uri, answer.errors?.map(error => toDiagnostic(document, error)));
   }
+}
+
+function toDiagnostic(document, { start, end, code, message, isWarning }) {
+  const range = new Range(document.positionAt(start), document.positionAt(end));
+  const severity = isWarning ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
+  return Object.assign(new Diagnostic(range, message, severity), { code });
 }
 
 function checkSoon() {

@@ -20,6 +20,13 @@ internal static class CompilerErrors
         return outputs;
     }
 
+    /// <summary>
+    /// Whether an editor marks it: an error, a call that nobody awaits, or code that is never
+    /// reached.
+    /// </summary>
+    internal static bool IsShownInEditor(Diagnostic problem) =>
+        problem.Severity == DiagnosticSeverity.Error || problem.Id is "CS4014" or "CS0162";
+
     /// <summary>Whether the error says that a variable or a type does not exist.</summary>
     internal static bool IsUnknownName(Diagnostic error) => error.Id is "CS0103" or "CS0246";
 

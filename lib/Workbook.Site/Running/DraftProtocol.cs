@@ -28,5 +28,5 @@ internal sealed record DefinitionFound(string? File, int? Cell, int Line, int Co
 /// <summary>The compiler's errors in a cell.</summary>
 internal sealed record ErrorsFound(IReadOnlyList<CodeError> Errors) : HostAnswer;
 
-/// <summary>An error, and the text that it is about.</summary>
-internal sealed record CodeError(int Start, int End, string Code, string Message);
+/// <summary>An error or a warning, and the text that it is about.</summary>
+internal sealed record CodeError(int Start, int End, string Code, string Message, bool IsWarning);

@@ -83,6 +83,16 @@ public sealed class CodeAssistantTests(AssistantProcess assistant) : IClassFixtu
     public async Task Only_the_real_mistake_is_an_error(string above, string cell) =>
         Assert.Equal("CS0103 wrong", await assistant.ErrorsAsync(above, cell));
 
+    [Fact]
+    public async Task A_forgotten_await_is_a_warning()
+    {
+        const string cell = "async Task Wait() { Task.Delay(1); await Task.Yield(); var unused = 1; }";
+
+        var warning = Assert.Single((await assistant.AskAsync<ErrorsFound>("errors", [cell]))!.Errors);
+
+        Assert.Equal(("CS4014", true), (warning.Code, warning.IsWarning));
+    }
+
     [Theory]
     [InlineData("07-linearizability")]
     [InlineData("19-bitcoin")]

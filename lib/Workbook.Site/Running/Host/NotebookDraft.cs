@@ -114,12 +114,13 @@ internal sealed class NotebookDraft(string folder, PackageRestore restore)
         private IEnumerable<CodeError> FindErrors()
         {
             var diagnostics = KnowsAllNames ? Code.GetDiagnostics() : Code.GetParseDiagnostics();
-            foreach (var error in diagnostics.Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error))
+            foreach (var error in diagnostics.Where(CompilerErrors.IsShownInEditor))
             {
                 if (error.Location.SourceTree != Code.SyntaxTrees.Last()) continue;
                 var span = error.Location.SourceSpan;
                 var message = CompilerErrors.From(Code, [error])[0].Message;
-                yield return new CodeError(span.Start, span.End, error.Id, message);
+                var isWarning = error.Severity != DiagnosticSeverity.Error;
+                yield return new CodeError(span.Start, span.End, error.Id, message, isWarning);
             }
         }
     }
