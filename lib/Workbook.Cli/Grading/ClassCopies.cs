@@ -29,7 +29,7 @@ internal static partial class ClassCopies
         foreach (var file in files.DistinctBy(file => (file.Kind, file.Text)))
         {
             if (file.Kind == FileKind.Notebook) candidatesPerFile.Add(FindInNotebook(name, file, notebookErrors));
-            if (file.Kind == FileKind.Code) candidatesPerFile.Add(FindInCodeFile(name, file));
+            if (file.Kind == FileKind.Code) candidatesPerFile.Add(FindInCodeFile(name, file, lab));
         }
 
         // Several labs use the same class name, so files that fit this lab come first. Among those,
@@ -80,9 +80,14 @@ internal static partial class ClassCopies
         return notebook.ListCellsToRun().Select(cell => cell.Source);
     }
 
-    private static List<Candidate> FindInCodeFile(string name, SubmittedFile file)
+    private static List<Candidate> FindInCodeFile(string name, SubmittedFile file, GradedLab lab)
     {
         if (FindDeclaration(name, file) is not { } type) return [];
+
+        // In the labs' project, three labs have a MyServer, each in its own namespace.
+        var namespaceName = (type.Parent as BaseNamespaceDeclarationSyntax)?.Name.ToString();
+        var owner = GradedLabs.All.FirstOrDefault(other => other.ProjectNamespace == namespaceName);
+        if (owner is not null && owner != lab && !lab.OptionalClasses.Contains(name)) return [];
         return [new Candidate(new ClassCopy(file, file.Name, Cells: []), type)];
     }
 

@@ -27,6 +27,9 @@ internal sealed record GradedLab(
     /// <summary>The classes that come from the library, unless they are asked for.</summary>
     internal string[] OptionalClasses { get; init; } = [];
 
+    /// <summary>The namespace of its classes in the labs' project.</summary>
+    internal string ProjectNamespace => $"My{TestClassName}";
+
     internal IEnumerable<string> Imports => Namespaces.Select(name => $"Workbook.{name}");
 }
 

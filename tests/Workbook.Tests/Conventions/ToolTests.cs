@@ -56,6 +56,10 @@ public sealed class ToolTests : IDisposable
             "LockLab.A.Test(\"TestMissingKey\", () => new MyServer()).Run(0)",
             await WorkbookAsync(["grade", "lab.ipynb", "--part", "A", "--seeds", "1"]));
 
+        await WorkbookAsync(["labs", "labs"]);
+        Assert.Contains(
+            "Replay: ", await Dotnet.RunAsync(Outside("labs"), ["test", "--filter", "TestReElection"], exitCode: 2));
+
         // The tool's own folder has the version in its name, so an update would break that path.
         await WorkbookAsync(["jupyter", "install"]);
         var start = (string)JsonNode.Parse(File.ReadAllText(Outside("kernels/.net-csharp/kernel.json")))!["argv"]![0]!;

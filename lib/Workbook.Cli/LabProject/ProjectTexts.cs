@@ -1,0 +1,163 @@
+namespace Workbook.Cli.LabProject;
+
+/// <summary>The files of the students' project that belong to no single lab.</summary>
+internal static class ProjectTexts
+{
+    internal const string ProjectFile = "MyLabs.csproj";
+
+    /// <summary>The only file that depends on the computer. Git ignores it.</summary>
+    internal const string LibraryPathFile = "workbook-library.txt";
+
+    private const string Project = $"""
+        <Project Sdk="Microsoft.NET.Sdk">
+          <PropertyGroup>
+            <TargetFramework>net10.0</TargetFramework>
+            <RollForward>Major</RollForward>
+            <OutputType>Exe</OutputType>
+            <ImplicitUsings>enable</ImplicitUsings>
+            <Nullable>annotations</Nullable>
+            <!-- A forgotten await is an error. To let a task run beside its caller, use Spawn. -->
+            <WarningsAsErrors>CS4014</WarningsAsErrors>
+            <!-- The skeletons have fields and parameters that they don't use yet. -->
+            <NoWarn>CS0169;CS0414;CS0649;CS9113</NoWarn>
+            <!-- These make the way from an edit to its result shorter. -->
+            <AnalysisMode>None</AnalysisMode>
+            <TieredPGO>false</TieredPGO>
+            <SatelliteResourceLanguages>en</SatelliteResourceLanguages>
+            <PathFile>$(MSBuildThisFileDirectory){LibraryPathFile}</PathFile>
+            <Library Condition="Exists('$(PathFile)')">$([System.IO.File]::ReadAllText('$(PathFile)').Trim())</Library>
+          </PropertyGroup>
+          <ItemGroup>
+            <PackageReference Include="xunit.v3" Version="4.0.3" />
+            <Reference Include="Workbook" HintPath="$(Library)/Workbook.dll" />
+            <Reference Include="Workbook.Engine" HintPath="$(Library)/Workbook.Engine.dll" />
+            <!-- An endless loop that fills a list gets an exception at 2 GiB, before the computer stalls. -->
+            <RuntimeHostConfigurationOption Include="System.GC.HeapHardLimit" Value="2147483648" />
+          </ItemGroup>
+          <Target Name="RequireLibrary" BeforeTargets="PrepareForBuild" Condition="!Exists('$(Library)/Workbook.dll')">
+            <Error Text="The workbook's library has moved, or is on another computer: run {RenewCommand}, which keeps your files." />
+          </Target>
+        </Project>
+
+        """;
+
+    private const string RenewCommand = "`workbook labs &quot;$(MSBuildProjectDirectory)&quot;` again";
+
+    private const string GlobalJson = """
+        { "test": { "runner": "Microsoft.Testing.Platform" } }
+
+        """;
+
+    private const string EditorConfig = """
+        # The compiler finds a forgotten await only in async methods. This rule finds it in the others.
+        [*.cs]
+        dotnet_diagnostic.CA1806.severity = error
+        dotnet_code_quality.CA1806.additional_use_results_methods = Sleep|Call
+
+        """;
+
+    private const string GitIgnore = $"""
+        bin/
+        obj/
+        TestResults/
+        .vs/
+        .idea/
+        {LibraryPathFile}
+
+        """;
+
+    private const string Assertions = """
+        using System.Runtime.CompilerServices;
+        using Workbook.Labs;
+        using Xunit;
+
+        // Each test plays its seeds on all cores.
+        [assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
+
+        /// <summary>Connects the labs' tests to xunit. You need not change this file.</summary>
+        static class LabAssertions
+        {
+            // .NET can't end an endless loop. It keeps a core and its memory, and would spoil other
+            // tests.
+            static string hangingTest;
+
+            public static void AssertPasses(this LabSuite suite, [CallerMemberName] string test = "")
+            {
+                if (hangingTest != null) Assert.Skip($"Not run, because {hangingTest} hangs.");
+
+                var part = TestContext.Current.TestClass.TestClassName;
+                var result = suite.Run(test, folder: Path.Join(AppContext.BaseDirectory, "replays", part));
+                if (result.Verdict == SuiteVerdict.Hangs) hangingTest = test;
+                if (result.Verdict is SuiteVerdict.Failed or SuiteVerdict.Hangs) throw new LabFailure(result.Text);
+                if (result.Verdict == SuiteVerdict.Skipped) Assert.Skip(result.Text);
+
+                // `dotnet test` prints no warning of a test that passes, but it prints the reason
+                // for a skip.
+                if (result.Text != "") Assert.Skip($"This test has passed, but with a warning. {result.Text}");
+            }
+        }
+
+        /// <summary>The report names your lines. A stack would name only the test's.</summary>
+        class LabFailure(string report) : Xunit.Sdk.XunitException(report)
+        {
+            public override string StackTrace => "";
+        }
+
+        """;
+
+    private const string Readme = $"""
+        # My labs
+
+        This is an ordinary .NET test project, for any editor. Each lab has a folder with your classes and its tests.
+
+        **Read a lab's task first.** It explains your tools and the messages. For lab 2, open `site/lab-2-raft.html` in the workbook's folder, or `notebooks/lab-2-raft.ipynb`, or that page of your course's site.
+
+        | Folder | The task is in | Tests | Graded with |
+        | --- | --- | --- | --- |
+        | `Lab1` | lab-1-mapreduce | `--filter Lab1` | `--lab 1` |
+        | `Lab2` | lab-2-raft | `--filter 2A`, `2B`, `2C`, `2D` | `--lab 2` |
+        | `Lab3` | lab-3-key-value | `--filter 3A`, `3B` | `--lab 3` |
+        | `Lab4` | lab-4-sharded-key-value | `--filter 4A`, `4B`, `Challenges` | `--lab 4` |
+        | `LockLab` | lab-lock | `--filter LockLab.PartA`, and so on | `--lab lock` |
+        | `CommitLab` | lab-commit | `--filter CommitLab.PartA`, and so on | `--lab commit` |
+
+        ## Run the tests
+
+        ```sh
+        dotnet test --filter 2A              # one part
+        dotnet test --filter TestReElection  # one test
+        ```
+
+        Every test plays several seeds in virtual time, so a failure repeats exactly. `Tests.cs` sets their number.
+        A failed test prints what went wrong, often a hint, and the address of a *replay*. Open that in a browser to step through the run, with your fields after each event. What you print with `Console.WriteLine` appears there, too.
+        A test that passes by luck, although your code broke a rule, is shown as *skipped*, with a warning. The grader counts it as passed.
+
+        Labs 3 and 4 run on the library's Raft, so they don't need your lab 2. One line at the top of their `Tests.cs` switches to yours. Hints are better on the library's.
+
+        ## Find a bug
+
+        - **With a debugger,** run the failed test once without it. Then debug that test, and it plays only the seed that has failed. Virtual time stops at a breakpoint. All servers share your code, so give the breakpoint a condition such as `Self.Name == "s2"`.
+        - **Error CS4014** means that an `await` is missing, and so does **CA1806** at `Sleep` or `Call`. If the task should run beside its caller, write `Spawn(() => SendHeartbeat(peer))`. Don't write `_ = SendHeartbeat(peer)`, which hides its exceptions.
+        - **An endless loop** ends the tests after a few seconds. The report names the handler that never returned.
+        - **An endless recursion** ends the whole program, with "Stack overflow" and "Zero tests ran". The methods at the top of that list call each other.
+
+        ## Hand it in
+
+        Below, `workbook` is the installed tool. Without it, go to the workbook's folder, and type `dotnet run --project lib/Workbook.Cli -c Release --` in its place.
+
+        `workbook grade THIS-FOLDER --lab 2` checks a lab as your instructor will, with more seeds. Keep the names of the skeletons' classes.
+
+        The project finds the workbook's library through `{LibraryPathFile}`. If you move or update the workbook, or come to another computer, run `workbook labs THIS-FOLDER` again. That changes no other file.
+
+        """;
+
+    internal static IReadOnlyList<(string Path, string Text)> Files { get; } =
+    [
+        ("README.md", Readme),
+        (".editorconfig", EditorConfig),
+        (".gitignore", GitIgnore),
+        ("global.json", GlobalJson),
+        ("LabAssertions.cs", Assertions),
+        (ProjectFile, Project),
+    ];
+}
