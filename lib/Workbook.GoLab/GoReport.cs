@@ -144,7 +144,7 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
         }
 
         if (breach is null) return null;
-        return $"The first sign of trouble: {breach.Fact}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
+        return $"{breach.FirstSign} {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
     }
 
     private void ExplainFailure(GoRun run)

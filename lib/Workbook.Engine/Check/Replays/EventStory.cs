@@ -60,9 +60,7 @@ internal sealed record EventStory(NodeId? Node, string FallbackText, Message? Me
         if (Node is not { } node || Message is null) return null;
         if (run[node].Process is not { } process) return null;
 
-        var receiverType = process.FindHandler(Message).GetType();
-        var handler = SourceLines.FindHandler(receiverType, Message.GetType());
-        return SourceLines.Of(handler);
+        return SourceLines.Of(SourceLines.FindHandler(process, Message));
     }
 
     private static string DescribeFault(TraceRecord record, Simulation run) => record.Event switch

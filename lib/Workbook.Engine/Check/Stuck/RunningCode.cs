@@ -43,7 +43,8 @@ public sealed class RunningCode
         {
             Delivery { Kind: DeliveryKind.Reply } reply =>
                 $"It is in the code after the await that has just got {NameMessage(reply)}.",
-            Delivery delivery => $"It is handling {NameMessage(delivery)}{Locate(FindHandler(process, delivery))}.",
+            Delivery delivery =>
+                $"It is handling {NameMessage(delivery)}{Locate(SourceLines.FindHandler(process, delivery.Message))}.",
             AlarmEvent alarm => $"It is handling a timer{Locate(alarm.Timer.Action.Method)}.",
             PendingCall call => $"It is in the code after the await of a call to {call.To}, which has timed out.",
             WakeUp => "It is in the code after the await of a Sleep, or of another wait.",
@@ -60,9 +61,6 @@ public sealed class RunningCode
 
     private static string NameMessage(Delivery delivery) =>
         $"the {delivery.Message.GetType().Name} from {delivery.From.Id}";
-
-    private static MethodInfo? FindHandler(Process process, Delivery delivery) =>
-        SourceLines.FindHandler(process.FindHandler(delivery.Message).GetType(), delivery.Message.GetType());
 
     private static string Locate(MethodInfo? method)
     {

@@ -9,6 +9,9 @@ public static class LoopIterations
     [ThreadStatic]
     private static Action<int>? s_listener;
 
+    static LoopIterations() =>
+        AppContext.SetData("Workbook.LoopTurns", new Action<int>(iterations => s_listener?.Invoke(iterations)));
+
     /// <summary>Runs code, and returns its result.</summary>
     /// <param name="code">Only its loops on this thread are heard.</param>
     /// <param name="listener">
@@ -17,8 +20,6 @@ public static class LoopIterations
     /// </param>
     public static T Watch<T>(Func<T> code, Action<int> listener)
     {
-        AppContext.SetData("Workbook.LoopTurns", new Action<int>(iterations => s_listener?.Invoke(iterations)));
-
         var outerListener = s_listener;
         s_listener = listener;
         try

@@ -14,6 +14,8 @@ namespace Workbook.Labs;
 internal sealed record Breach(string Fact, IReadOnlyList<string> Rules, Instant At)
 {
     public string GeneralRule => Rules[^1];
+
+    public string FirstSign => $"The first sign of trouble: {Fact}.";
 }
 
 /// <summary>

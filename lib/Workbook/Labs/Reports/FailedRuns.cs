@@ -53,7 +53,7 @@ internal static class FailedRuns
         var hasTriedToShrink = wantsShrunk && !original.IsShrunk;
         var isSmaller = run.Scenario.Run.Events < original.Scenario.Run.Events;
         var remark = "";
-        if (breach is not null) remark = $"The first sign of trouble: {breach.Fact}.";
+        if (breach is not null) remark = breach.FirstSign;
         else if (hasTriedToShrink && !isSmaller) remark = "The failure needs all of this run.";
 
         var attributes = $"data-sentence=\"{HtmlEncode(run.Message)}\" data-remark=\"{HtmlEncode(remark)}\" "

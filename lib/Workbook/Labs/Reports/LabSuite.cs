@@ -98,22 +98,24 @@ public sealed class LabSuite
         var run = outcome.Counterexample!;
         var part = new LabReport(_title, [.. _tests.Select(GetOrPlay)]);
         var runs = Words.Count(outcome.Runs, "run");
-        List<string> lines =
+        string[] finding =
         [
             $"{run.Scenario.Headline}, in {outcome.Failed} of {runs}. The test checks: {outcome.Test.Requirement}.",
             $"Seed {run.Seed}. {run.Message}",
         ];
-        if (outcome.LostError is { } error) lines.Add($"A warning. {error}");
-        if (DescribeHint(part, outcome) is { } hint) lines.Add(hint);
-        if (part.DescribeObstacle() is { } obstacle) lines.Add(obstacle);
+        string[] steps = run.Scenario.Faults.Count > 0 ? [run.DescribeSteps()] : [];
+        List<string> advice = [];
+        if (outcome.LostError is { } error) advice.Add($"A warning. {error}");
+        if (DescribeHint(part, outcome) is { } hint) advice.Add(hint);
+        if (part.DescribeObstacle() is { } obstacle) advice.Add(obstacle);
 
         files.WriteSeed(run.Seed);
         var lastLine = "To find the line, debug this test, and pause the debugger. It plays only this seed.";
         if (!outcome.Hangs) lastLine = "Under a debugger, this test plays only this seed.";
-        if (run.Failure!.CanBeRepeated && RenderReplay(run, lines) is { } page)
+        if (run.Failure!.CanBeRepeated && RenderReplay(run, [.. finding, .. advice]) is { } page)
             lastLine = $"Replay: {files.WriteReplay(page).AbsoluteUri}\n{lastLine}";
 
-        if (run.Scenario.Faults.Count > 0) lines.Insert(2, run.DescribeSteps());
+        string[] lines = [.. finding, .. steps, .. advice];
         return $"{string.Join('\n', lines)}{run.FormatPrintedLines()}\n{lastLine}";
     }
 

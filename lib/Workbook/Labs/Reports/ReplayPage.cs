@@ -10,8 +10,7 @@ internal sealed record Trouble(string Property, string Text, Instant At)
 {
     public const string RulesProperty = "the servers keep the rules";
 
-    public static Trouble FirstSignOf(Breach breach) =>
-        new(RulesProperty, $"The first sign of trouble: {breach.Fact}.", breach.At);
+    public static Trouble FirstSignOf(Breach breach) => new(RulesProperty, breach.FirstSign, breach.At);
 }
 
 /// <summary>A finding and its replay, as a page that needs no other file.</summary>
