@@ -23,7 +23,7 @@ public sealed class LabInKernelTests : IDisposable
         for (var round = 0; round < 3; round++)
         {
             Assert.Matches(
-                @"never leaves a loop in Work \(cell 2, line 6\), called from Start \(cell 2, line 4\)",
+                @"never leaves a loop, and was stopped in Work \(cell 2, line 6\), called from Start \(cell 2, line 4\)",
                 await notebook.ShowAsync(Tests));
         }
 
@@ -64,6 +64,19 @@ public sealed class LabInKernelTests : IDisposable
         await notebook.RunAsync(Load(Raft("unknown++;")));
         Assert.Contains("MyRaft did not compile", $"{await notebook.RunAsync(Tests)}");
         await notebook.ShowAsync(Load(Raft("")) + Tests);
+    }
+
+    [Fact]
+    public async Task A_name_that_only_looks_like_an_outdated_class_blocks_no_cell()
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+        await notebook.ShowAsync("record A(int X); record Waiter(long Index); var point = new A(1);");
+        await notebook.RunAsync("record A(int X); record Waiter(long Index); unknown++;");
+
+        Assert.Contains("A did not compile", $"{await notebook.RunAsync("point.X")}");
+        await notebook.ShowAsync("new[] { 1, 2 }.Sum(point => point * 2)");
+        await notebook.ShowAsync("Workbook.Labs.Lab2.A.Name");
+        await notebook.ShowAsync("class Server { record Waiter; Waiter first; } var server = new Server();");
     }
 
     private string Load(string code) =>
