@@ -136,9 +136,9 @@ internal static class ProjectTexts
 
         ## Find a bug
 
-        - **With a debugger,** run the failed test once without it. Then debug that test, and it plays only the seed that has failed. Virtual time stops at a breakpoint. All servers share your code, so give the breakpoint a condition such as `Self.Name == "s2"`.
-        - **Error CS4014** means that an `await` is missing, and so does **CA1806** at `Sleep` or `Call`. If the task should run beside its caller, write `Spawn(() => SendHeartbeat(peer))`. Don't write `_ = SendHeartbeat(peer)`, which hides its exceptions.
-        - **An endless loop** ends the tests after a few seconds. The report names the handler that never returned.
+        - **With a debugger,** run the failed test once without it. Then debug that test, and it plays only the seed that has failed. Virtual time stops at a breakpoint. All servers share your code, and `Self` says which one is running.
+        - **Error CS4014** means that an `await` is missing, and so does **CA1806** at `Sleep` or `Call`. If the task should run beside its caller, write `Spawn(() => SendHeartbeat(peer))`. Don't write `_ = SendHeartbeat(peer)`, and don't keep the task in a field, because both hide its exceptions.
+        - **An endless loop** ends the tests after a few seconds. The report names the handler that never returned, or the kind of `await` that came last.
         - **An endless recursion** ends the whole program, with "Stack overflow" and "Zero tests ran". The methods at the top of that list call each other.
 
         ## Hand it in

@@ -16,7 +16,8 @@ public sealed partial class Simulation
     /// <summary>
     /// A sentence about an exception of your code that reached nobody, because its task was never
     /// awaited; null if there is none. If your code has thrown at all, this collects garbage, which
-    /// is when .NET reports such tasks. A browser can't find them.
+    /// is when .NET reports such tasks. So it can't find a task that a field still holds, or any
+    /// task in a browser.
     /// </summary>
     public string? FindLostError() => BlindSpot is { } spot ? BlindSpot.FindFirstWarning([spot]) : null;
 

@@ -36,6 +36,11 @@ public sealed class HangTests : IDisposable
         "called its Snapshot",
         Lab2.D.Test("TestSnapshotBasic", servers => new Peer(servers, Loop)).Run(Options).Message);
 
+    [Fact]
+    public void A_hang_in_a_clerks_first_request_is_not_blamed_on_its_boot() => Assert.Contains(
+        "called its put(",
+        Lab3.A.Test("TestBasic", new() { Clerk = _ => new Client(Loop) }).Run(Options).Message);
+
     private bool Loop()
     {
         while (!_isOver)
@@ -62,6 +67,15 @@ public sealed class HangTests : IDisposable
         {
             if (!Raft.Start("x").IsLeader) from.Reply(new KeyValueReply(Err.WrongLeader));
         }
+    }
+
+    private sealed class Client(Func<bool> onRequest) : Clerk
+    {
+        public override Task<string> Get(string key) => Task.FromResult($"{onRequest()}");
+
+        public override Task Put(string key, string value) => Get(key);
+
+        public override Task Append(string key, string value) => Get(key);
     }
 
     private sealed class Peer(IReadOnlyList<NodeId> servers, Func<bool> onSnapshot) : SmallRaft(servers)

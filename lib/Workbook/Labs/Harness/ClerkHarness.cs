@@ -83,14 +83,16 @@ public abstract class ClerkHarness : GroupHarness
         var openRequest = new OpenRequest($"{client}'s {request}", Run.Now);
         _openRequests.Enqueue(openRequest);
         var completion = new TaskCompletionSource<T>();
-        Run[client].Host!.Spawn(async () =>
+        NameCall(request, () => Run[client].Host!.Spawn(AwaitAnswer));
+        return completion.Task;
+
+        async Task AwaitAnswer()
         {
             var answer = await send();
             openRequest.IsAnswered = true;
             if (!Traffic.HasSentRequest(client)) _silentRequest ??= openRequest.Description;
             completion.SetResult(answer);
-        });
-        return completion.Task;
+        }
     }
 
     /// <summary>

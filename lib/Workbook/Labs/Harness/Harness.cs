@@ -291,8 +291,9 @@ public abstract class Harness
     {
         if (Options.Watchdog?.LoopPlace is { } place)
         {
-            return $"{server} never leaves a loop{place}. Virtual time stands still meanwhile, so give the loop "
-                + "an end, or let it wait with await Sleep(…).";
+            return $"{server} never leaves a loop, and was stopped{place}. The endless loop is there, or around "
+                + "one of these lines. Virtual time stands still meanwhile, so give the loop an end, or let it wait "
+                + "with await Sleep(…).";
         }
 
         return $"{server} has not come back from its own code for {FormatSeconds(EventTimeout)} s of real time, "

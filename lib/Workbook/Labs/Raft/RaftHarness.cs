@@ -175,6 +175,7 @@ public sealed class RaftHarness : GroupHarness
     {
         var earlierEntries = _agreedLog.Count;
         var deadline = Run.Now + 10.Seconds();
+        List<long> startedIndexes = [];
         while (Run.Now < deadline)
         {
             if (TryStart(command) is not { } index)
@@ -183,6 +184,7 @@ public sealed class RaftHarness : GroupHarness
                 continue;
             }
 
+            startedIndexes.Add(index);
             var attemptDeadline = Run.Now + 2.Seconds();
             while (Run.Now < attemptDeadline)
             {
@@ -191,10 +193,10 @@ public sealed class RaftHarness : GroupHarness
                 await Sleep(20.Milliseconds());
             }
 
-            if (!retry) FailToAgree(command, servers, earlierEntries, index);
+            if (!retry) FailToAgree(command, servers, earlierEntries, startedIndexes, timeout: "2 s");
         }
 
-        FailToAgree(command, servers, earlierEntries, index: null);
+        FailToAgree(command, servers, earlierEntries, startedIndexes, timeout: "10 s");
         return 0;
     }
 
@@ -364,7 +366,7 @@ public sealed class RaftHarness : GroupHarness
     }
 
     [DoesNotReturn]
-    private void FailToAgree(string command, int servers, int earlierEntries, long? index)
+    private void FailToAgree(string command, int servers, int earlierEntries, List<long> startedIndexes, string timeout)
     {
         // The command's index in the log, or 0 if nobody has applied it. Some tests give the same
         // command twice, so the search skips the entries from before this agreement.
@@ -379,16 +381,15 @@ public sealed class RaftHarness : GroupHarness
         {
             if (appliers.Count < servers)
             {
-                var timeout = index is null ? "10 s" : "2 s";
                 var names = appliers.Count == 0 ? "nobody" : $"only {JoinNames(appliers)}";
                 return $"{servers} servers should have applied “{Abbreviate(command)}” within {timeout}, "
                     + $"but {names} applied it";
             }
 
             var fact = $"{JoinNames(appliers)} applied “{Abbreviate(command)}” at index {appliedIndex}";
-            if (index is null) return $"{fact}, but each attempt took over 2 s, or Start gave another index";
-            if (index == appliedIndex) return $"{fact}, but that took too long: the limit is 2 s";
-            return $"{fact}, but Start gave index {index}";
+            if (startedIndexes.Count == 0) return $"{fact}, but Start never said that its server was the leader";
+            if (startedIndexes.Contains(appliedIndex)) return $"{fact}, but that took too long: the limit is 2 s";
+            return $"{fact}, but Start gave index {startedIndexes[0]}";
         }
     }
 
