@@ -137,10 +137,12 @@ public sealed partial class RenderedSiteTests
         await using var open = await VisitLiveAsync("10-chain-replication.html");
         await open.Page.ChooseChallengeAsync("finish a put with only one server left");
         await SaysAsync(open, "Time is paused");
-        foreach (var move in new[] { "crash s1", "crash s2", "crash s3", "restart s1" })
-            await open.Page.PressAsync($"button[data-move='{move}']", "Enter", new() { Timeout = Timeout });
+        foreach (var server in new[] { "s1", "s2", "s3" })
+            await OnStage(open, $"button[data-move='crash {server}']").PressAsync("Enter");
+        await SaysAsync(open, "The data is lost for good.");
 
-        await Assertions.Expect(open.Page.Locator("#cell-stage button[data-move='crash s1']")).ToBeVisibleAsync();
+        await OnStage(open, "button[data-move='restart s1']").PressAsync("Enter");
+        await Assertions.Expect(OnStage(open, "button[data-move='crash s1']")).ToBeVisibleAsync();
         await SaysAsync(open, "The data is lost for good.");
         Assert.Empty(open.Complaints);
     }
