@@ -23,7 +23,7 @@ public sealed partial class RunningCellsTests
 
         var fetched = await FetchedAsync(open.Page);
         Assert.Equal(packs.Split(' '), PacksOf(fetched));
-        Assert.InRange(fetched.Sum(SizeOnTheLine), 1, 9_800_000);
+        Assert.InRange(fetched.Sum(SizeOnTheLine), 1, MaxStageBytes + MaxAddedBytes);
         Assert.Empty(open.Complaints);
     }
 
@@ -96,7 +96,7 @@ public sealed partial class RunningCellsTests
             var sum = Nethereum.Signer.Crypto.BN128Curve.Add([.. point, .. point]);
             $"{Convert.ToHexStringLower(sum)[..8]} {Nethereum.Signer.Crypto.BN128Curve.Pairing([])[31]}"
             """, "030644e7 1");
-        Assert.InRange((await FetchedAsync(open.Page)).Sum(SizeOnTheLine), 1, 17_300_000);
+        Assert.InRange((await FetchedAsync(open.Page)).Sum(SizeOnTheLine), 1, MaxStageBytes + 2 * MaxAddedBytes);
         Assert.Empty(open.Complaints);
 
         async Task ShowsAsync(string code, string words)

@@ -6,6 +6,13 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>The files that a page fetches, and the code that they must hold.</summary>
 public sealed partial class RunningCellsTests
 {
+    // These limits catch an accident, such as a pack that is no longer trimmed. So they lie about a
+    // quarter above the sizes of version 1.4, and the step `measure` tells the exact figure.
+    private const int MaxStageBytes = 11_000_000;
+
+    /// <summary>For the compiler, and again for all packages together.</summary>
+    private const int MaxAddedBytes = 5_500_000;
+
     [Fact]
     public async Task A_stage_answers_without_the_compiler_and_a_cell_fetches_only_the_rest()
     {
@@ -18,14 +25,14 @@ public sealed partial class RunningCellsTests
             "document.querySelector('.wb-stage').stage.isLive", null, new() { Timeout = Timeout.Timeout });
         var forStage = await FetchedAsync(open.Page);
         Assert.Equal(["library", "runtime"], PacksOf(forStage));
-        Assert.InRange(forStage.Sum(SizeOnTheLine), 1, 8_800_000);
+        Assert.InRange(forStage.Sum(SizeOnTheLine), 1, MaxStageBytes);
 
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
         await cell.Run.ClickAsync();
         await Assertions.Expect(cell.Status).ToContainTextAsync("Ran in", new() { Timeout = Timeout.Timeout });
         var forCell = await FetchedAsync(open.Page);
         Assert.Equal(["compiler", "library", "runtime"], PacksOf(forCell));
-        Assert.InRange(forCell.Sum(SizeOnTheLine), 1, 12_500_000);
+        Assert.InRange(forCell.Sum(SizeOnTheLine), 1, MaxStageBytes + MaxAddedBytes);
         Assert.Empty(open.Complaints);
     }
 
