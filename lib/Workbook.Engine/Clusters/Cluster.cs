@@ -41,6 +41,9 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
     private readonly List<StoryFrame> _frames = [];
 
+    /// <summary>The script's own title. It outlasts a change of the view.</summary>
+    private string? _title;
+
     /// <summary>Creates a cluster on a simulation. You may add its nodes later.</summary>
     protected Cluster(Simulation run)
     {
@@ -121,13 +124,13 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
             && (matches is null || matches(message));
     }
 
-    /// <summary>Runs until every script that a client has started has ended.</summary>
+    /// <summary>Runs until every script and every request of the clients has ended.</summary>
     /// <param name="atMost">The limit in virtual time; 10 s by default in most systems.</param>
-    /// <exception cref="TimeoutException">A script did not end in time.</exception>
+    /// <exception cref="TimeoutException">One of them did not end in time.</exception>
     public TSelf RunUntilDone(TimeSpan? atMost = null) => RunUntilOrThrow(
-        () => Run.OpenScripts.Count == 0,
+        () => CountOpenWork() == 0,
         atMost ?? LivenessTimeout,
-        () => Run.OpenScripts.Describe()!,
+        () => Run.OpenScripts.Describe() ?? Run.DescribeUnanswered()!,
         "end a fault, or raise atMost.");
 
     /// <summary>Runs until the condition holds, or throws with a problem and advice.</summary>
@@ -165,13 +168,15 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <exception cref="ArgumentException">The title is empty.</exception>
     public TSelf SetTitle(string title)
     {
-        Run.View = Run.View with { Title = Figure.RequireText(title, "a title") };
+        _title = Figure.RequireText(title, "a title");
+        Run.View = Run.View with { Title = _title };
         return Self;
     }
 
     /// <summary>
     /// Marks this moment with a number in <see cref="SpaceTime"/>, and lists the note below the
-    /// diagram. It does not change the run.
+    /// diagram. It does not change the run. A long run's diagram shows only its start, so call
+    /// <see cref="DrawFromNow"/> shortly before a late note.
     /// </summary>
     /// <param name="node">The machine on whose line the number stands.</param>
     /// <param name="sentence">For example, <c>$"c2 reads {value}."</c></param>
@@ -186,7 +191,12 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <param name="nodes">The nodes that pictures show; all by default.</param>
     public TSelf DrawFromNow(params NodeId[] nodes)
     {
-        Run.View = Run.View with { StartTime = Run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
+        Run.View = Run.View with
+        {
+            Title = _title ?? Run.View.Title,
+            StartTime = Run.Now.SinceStart,
+            Nodes = [.. nodes.Select(node => node.Name)],
+        };
         return Self;
     }
 
@@ -423,10 +433,11 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
         return JudgeRun();
     }
 
-    /// <summary>Waits for the planned faults, heals all cuts, and resumes paused nodes.</summary>
+    /// <summary>Waits for the planned faults and steps, heals cuts, and resumes nodes.</summary>
     /// <returns>False if the run is cut off first.</returns>
     private bool WaitOutFaults()
     {
+        if (Run.UserStepsEnd > Run.Now) RunFor(Run.UserStepsEnd - Run.Now);
         if (Run.FaultsEnd > Run.Now) RunFor(Run.FaultsEnd - Run.Now);
         if (Run.IsTruncated) return false;
         Heal();

@@ -6,22 +6,27 @@ namespace Workbook.Clusters;
 /// <typeparam name="TSelf">The class that derives from it, which its scripts are given.</typeparam>
 public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedProcess<TSelf>
 {
+    private bool _hasUserScript;
+
     /// <summary>Random numbers of its own, for scripts.</summary>
     public Rng ScriptRandom => Random;
 
     /// <summary>The time on this process's clock, for use in scripts.</summary>
     public Instant Time => Now;
 
+    internal override bool HasUserCode => _hasUserScript || base.HasUserCode;
+
     /// <summary>
     /// Starts a script alongside the process's other work. <see cref="Cluster{TSelf}.Quiesce"/>
-    /// waits for its end, but not for a task that it fails to await: such a task's exception is
-    /// lost, too. A crash ends the script for good.
+    /// waits for its end, but not for a task that it fails to await: such a task's exception
+    /// fails nothing, and only gives a warning. A crash ends the script for good.
     /// </summary>
     public void Do(Func<TSelf, Task> script) => DoWrapped(script, original: script);
 
     /// <summary>The original decides whether the script counts as the user's code.</summary>
     internal void DoWrapped(Func<TSelf, Task> script, Delegate original)
     {
+        _hasUserScript |= !CodePlace.IsLibraryCode(original.Method.DeclaringType);
         var run = OwnHost is SimulatedHost { IsOver: false } host ? host.Node.Simulation : null;
         var markEnded = run?.OpenScripts.Add(Self, original);
         Spawn(async () =>

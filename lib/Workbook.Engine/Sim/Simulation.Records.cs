@@ -111,7 +111,8 @@ public sealed partial class Simulation
     /// <summary>Records the share of all messages, from 0 to 1, that now have this fate.</summary>
     internal void RecordFaultRate(double share, string fate)
     {
-        var text = FormattableString.Invariant($"{share * 100:0.#} % of all messages {fate}");
+        var percent = Math.Round(share * 100, digits: share < 0.001 ? 6 : 1);
+        var text = FormattableString.Invariant($"{percent:0.######} % of all messages {fate}");
         RecordFault(node: default, text, isRepair: share == 0, key: fate);
     }
 

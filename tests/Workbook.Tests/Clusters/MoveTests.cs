@@ -2,6 +2,7 @@ using Workbook.Clusters;
 using Workbook.KeyValue;
 using Workbook.Raft;
 using Workbook.Sim;
+using Workbook.Transactions;
 
 namespace Workbook.Tests.Clusters;
 
@@ -95,4 +96,8 @@ public sealed class MoveTests
         Assert.Contains("><li>Before.</li><li>After.</li></ol>", diagram.ToMimeBundle().Html);
         Assert.DoesNotContain("Setup.", diagram.ToText());
     }
+
+    [Fact]
+    public void A_title_outlasts_a_change_of_the_view() => Assert.Equal(
+        "Mine", new TransactionCluster().SetTitle("Mine").DrawStepsFromNow().RunFor(1.Seconds()).SpaceTime().Title);
 }

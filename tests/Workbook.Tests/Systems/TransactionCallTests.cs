@@ -1,5 +1,6 @@
 using Workbook.Clusters;
 using Workbook.Farm;
+using Workbook.Sim;
 using Workbook.Spanner;
 using Workbook.Transactions;
 
@@ -96,6 +97,25 @@ public sealed class TransactionCallTests
 
         Assert.True(attempts > 1);
         Assert.Equal([10], bank.ReadSnapshot(["x"]));
+    }
+
+    [Fact]
+    public void A_late_call_of_a_helper_that_nobody_awaits_is_not_hidden()
+    {
+        var run = new TransactionCluster().Play(bank => bank.Do("c1", client => client.Run(async transaction =>
+        {
+            _ = Move();
+            await transaction.Get("y");
+
+            async Task Move()
+            {
+                await transaction.Add("x", -1);
+                await client.Sleep(10.Milliseconds());
+                await transaction.Add("y", 1);
+            }
+        })).RunFor(1.Seconds()));
+
+        Assert.Contains("This transaction has ended", $"{run}");
     }
 
     private static async Task AssertValues(Transact transact, params long[] expected)
