@@ -1,4 +1,5 @@
 using Workbook.Raft;
+using Workbook.Sim;
 
 namespace Workbook.Tests.Raft;
 
@@ -34,5 +35,15 @@ public sealed class RaftMistakesTests
         var logs = new RaftCluster(servers: 5, seed: 3).Partition("s1", "s2").Run.Logs();
 
         Assert.Equal(["s1", "s2"], logs.Rows.Where(row => row.Note == "cut off").Select(row => row.Name));
+    }
+
+    [Fact]
+    public void A_log_differs_even_if_the_leader_has_the_missing_entries_in_a_snapshot()
+    {
+        var raft = RaftCluster.Scripted(servers: 3, snapshotEvery: 10).StartElection("s1").RunUntilLeader();
+        raft.Partition("s2");
+        for (var count = 0; count < 10; count++) raft.Start($"x={count}").RunFor(200.Milliseconds());
+
+        Assert.StartsWith("One log differs", raft.Run.Logs().Title);
     }
 }

@@ -27,6 +27,9 @@ public sealed partial class RaftServer
     /// </summary>
     private bool _hasHandedOver;
 
+    /// <summary>Whether this leader has accepted a change of the group, and not finished it.</summary>
+    internal bool IsChangingServers => _requestedGroup is not null || Configuration.IsJoint;
+
     /// <summary>Whether this leader is handing over, or has logged its own removal.</summary>
     internal bool IsResigning => _transferTarget is not null || !Configuration.Target.Contains(Self);
 

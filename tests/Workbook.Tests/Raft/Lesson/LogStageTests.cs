@@ -7,10 +7,6 @@ namespace Workbook.Tests.Raft;
 /// <summary>The Raft scenarios: each step shows what its words claim.</summary>
 public sealed class LogStageTests
 {
-    /// <summary>
-    /// The golden file has each step's words above its picture, so that a person can compare them.
-    /// <c>WORKBOOK_ACCEPT=1</c> accepts a change.
-    /// </summary>
     [Fact]
     public void A_small_stage_refuses_a_move_after_its_end()
     {
@@ -19,6 +15,10 @@ public sealed class LogStageTests
         Assert.Contains("until", Assert.Throws<ArgumentException>(() => stage.ToMimeBundle()).Message);
     }
 
+    /// <summary>
+    /// The golden file has each step's words above its picture, so that a person can compare them.
+    /// <c>WORKBOOK_ACCEPT=1</c> accepts a change.
+    /// </summary>
     [Fact]
     public void Each_step_shows_the_picture_in_the_golden_file()
     {

@@ -181,7 +181,9 @@ public static class RaftDiagrams
         if (leaderRow is null) return new LogGrid("The logs, while nobody leads", rows);
 
         rows = rows.ConvertAll(row => row.IsDown ? row : row.ComparedTo(leaderRow));
-        var title = rows.Count(row => row.RingedIndexes.Count > 0) switch
+
+        // A log that lacks only what the leader's snapshot holds has no ring.
+        var title = rows.Count(row => !row.IsDown && (row.RingedIndexes.Count > 0 || row.Last != leaderRow.Last)) switch
         {
             0 => "Each running server has the leader's log",
             1 => "One log differs from the leader's",
