@@ -2,10 +2,14 @@ using Workbook.Bitcoin;
 using Workbook.Blockstack;
 using Workbook.Craq;
 using Workbook.Ethereum;
+using Workbook.Frangipani;
+using Workbook.KeyValue;
 using Workbook.MapReduce.Cluster;
+using Workbook.Raft;
 using Workbook.Sim;
 using Workbook.Spark;
 using Workbook.Spark.Cluster;
+using Workbook.VirtualMachineFt;
 
 namespace Workbook.Tests.Systems;
 
@@ -85,5 +89,33 @@ public sealed class WaitingVerbTests
 
         cluster.Resume("driver");
         Assert.Equal(10, numbers.Count());
+    }
+
+    [Fact]
+    public void A_wait_for_the_clients_includes_requests_that_are_no_scripts()
+    {
+        Assert.NotNull(new KeyValueCluster().Ask("c1", "put x").RunUntilDone().Get("x", "c2"));
+        Assert.NotEqual(Instant.Start, new FtCluster().StartRequest("c1").RunUntilDone().Run.Now);
+
+        var fs = new FrangipaniCluster(2).Create("photos/f", "ws1").Write("photos/f", "new", "ws1");
+        Assert.Equal("new", fs.StartSync("ws1").RunUntilDone().Crash("ws1").Read("photos/f", "ws2"));
+    }
+
+    [Fact]
+    public void Quiesce_waits_for_a_planned_move()
+    {
+        var store = new KeyValueCluster();
+        store.Run.At(2.Seconds(), () => store.Do("c1", client => client.Put("a", "1")));
+
+        Assert.Equal("1", store.Quiesce().Get("a"));
+    }
+
+    [Fact]
+    public void Quiesce_waits_for_a_change_of_the_group()
+    {
+        var raft = new RaftCluster(3).RunUntilLeader().RunFor(1.Seconds()).Add("s4");
+        Assert.True(raft.Leader!.ChangeServers(raft.Servers));
+
+        Assert.Equal(4, raft.Quiesce().Leader!.Configuration.Servers.Count());
     }
 }

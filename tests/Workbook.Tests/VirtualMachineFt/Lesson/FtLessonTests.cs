@@ -87,6 +87,19 @@ public sealed class FtLessonTests
         Assert.Equal(property, result.Property);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_split_brain_fails_its_run_with_any_spares_and_after_its_end(int servers)
+    {
+        Assert.Contains("gone live", CutAndCrash(FtRules.All with { TestAndSet = false }).Message);
+        Assert.Null(CutAndCrash(FtRules.All).Message);
+
+        ScenarioRun CutAndCrash(FtRules rules) => new FtCluster(rules: rules, servers: servers)
+            .Play(pair => pair.RunFor(100.Milliseconds()).Cut("s1", "s2").RunFor(5.Seconds()).Crash("s1"));
+    }
+
     private static ScenarioRun PlayHomework(FtRules rules, Action<FtCluster> moves) =>
         new FtCluster(Programs.Homework, rules: rules, clients: 1)
             .RunFor(44.Milliseconds())
