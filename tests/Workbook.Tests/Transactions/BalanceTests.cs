@@ -56,4 +56,16 @@ public sealed class BalanceTests
             NodeId FindLeader() => bank.Machines.Single(node => bank.IsLeaderOf(node, "A") && !bank.Run[node].IsPaused);
         }
     }
+
+    [Fact]
+    public void A_crash_of_the_coordinator_takes_back_no_commit()
+    {
+        var bank = new TransactionCluster();
+        bank.Do("c1", client => client.Run(transaction => transaction.Add("x", 1))).RunUntilSent<Decide>();
+        Assert.Equal(11, bank.BalanceOf("x"));
+
+        Assert.Null(bank.Crash("tc").BalanceOf("x"));
+        Assert.Equal(10, bank.BalanceOf("y"));
+        Assert.Equal(11, bank.Quiesce().BalanceOf("x"));
+    }
 }

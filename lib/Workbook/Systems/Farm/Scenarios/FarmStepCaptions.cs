@@ -38,7 +38,8 @@ internal sealed class FarmStepCaptions(Simulation run, FarmRules rules)
         var previous = FindArrivals<ObjectRead>(record, client).FirstOrDefault(earlier => earlier.Key == key);
         if (previous is not null)
         {
-            if (isLocked) return $"{client} reads {key} again, and finds it locked.";
+            if (isLocked && rules.RereadLocked) return $"{client} reads {key} again, and finds it locked.";
+            if (isLocked) return $"{client} reads {key} again, and finds {key} = {value} under a lock.";
             return previous.Object.Version == read.Object.Version
                 ? $"{client} reads {key} again, and finds it unchanged and unlocked."
                 : $"{client} reads {key} again, and finds a new version: {key} = {value}.";

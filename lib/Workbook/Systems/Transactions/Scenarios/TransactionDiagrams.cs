@@ -57,8 +57,10 @@ internal static class TransactionDiagrams
             (TraceKind.Sent, Vote) when rules.ForcePrepared => $"{node} logs its promise, and votes yes.",
             (TraceKind.Sent, Vote) => $"{node} votes yes, but its promise is only in memory.",
             (TraceKind.Sent, Decide { IsCommitted: false } abort) => $"{node} says “abort {abort.Transaction}”.",
+            // The sentence names no machine, so a new leader's repetition gets no second caption.
             (TraceKind.Sent, Decide commit) when rules.ForceDecision =>
-                $"{node} logs “commit {commit.Transaction}”, which is the commit point. Then it tells the others.",
+                $"The coordinator logs “commit {commit.Transaction}”, which is the commit point. "
+                    + "Then it tells the others.",
             (TraceKind.Sent, Decide commit) => $"{node} says “commit {commit.Transaction}”, but does not log it.",
             (TraceKind.Sent, Inquire) => $"{node} has heard no decision, so it asks.",
             (TraceKind.Sent, Acknowledged) => $"{node} acknowledges the decision, and holds no more locks for it.",
