@@ -43,7 +43,7 @@ public sealed record Granted(long Grant) : Message;
 public sealed record Revoke(int Lock, long Grant, int Lease) : Message;
 
 /// <summary>The workstation has released the lock.</summary>
-public sealed record Released : Message;
+public sealed record Released(int Lock) : Message;
 
 /// <summary>A lock server that has booted again asks a workstation for its locks (§6).</summary>
 /// <param name="Lease">The workstation's lease.</param>

@@ -62,6 +62,9 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <summary>Hears the directory and the name of each file that a program writes, moves or removes.</summary>
     internal Action<int, string>? Observer { get; init; }
 
+    /// <summary>The files that a move has taken out of one directory, and not put into the other.</summary>
+    internal HashSet<string> HalfMovedFiles { get; } = [];
+
     /// <summary>The names in a directory.</summary>
     /// <remarks>A directory is named by its block: 1 is photos, and 2 is trash.</remarks>
     /// <exception cref="ArgumentException">There is no such directory.</exception>
@@ -141,8 +144,10 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
             if (!exists) return false;
 
             Note(new FileTakenOut(name, from, to));
+            HalfMovedFiles.Add(name);
             var target = (await LockBlock(to, LockMode.Write))!;
             ChangeMetadata(WithEntry(target, name, movedFile));
+            HalfMovedFiles.Remove(name);
             StopUsingLock(to);
             return true;
         }
@@ -263,7 +268,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
 
                     // A lost lease does not release the lock, because the log must be replayed
                     // first.
-                    if (HasLease()) from.Reply(new Released());
+                    if (HasLease()) from.Reply(new Released(revoke.Lock));
                 });
                 break;
             case ReportLocks report when report.Lease == _lease && HasLease():

@@ -103,6 +103,26 @@ public sealed class FrangipaniLessonTests
             StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_file_that_was_never_saved_has_not_vanished() => Assert.Null(new FrangipaniCluster(3).Play(fs =>
+    {
+        fs.Create("photos/f", "ws1").Crash("ws1").RunFor(40.Seconds()).List("trash", "ws3");
+        fs.CutOneWay("ws2", "locks").StartMove("photos/f", "trash", "ws2").RunFor(1.Milliseconds()).Heal();
+        fs.Find("f", "ws3");
+    }).Message);
+
+    [Fact]
+    public void Two_releases_at_once_name_their_own_locks()
+    {
+        var fs = new FrangipaniCluster(3).Create("photos/f", "ws1").Create("trash/g", "ws1").DrawStepsFromNow();
+        fs.Do("ws2", workstation => workstation.List(FrangipaniCluster.Photos)).List("trash", "ws3");
+        fs.RunUntilDone();
+
+        var captions = fs.Run.Trace.Records.Select(fs.Run.View.Explains!).ToList();
+        Assert.Contains("ws1 releases the lock on photos.", captions);
+        Assert.Contains("ws1 releases the lock on trash.", captions);
+    }
+
     /// <summary>ws1 has created a file, and has just sent its directory to Petal.</summary>
     private static FrangipaniCluster BeginSave(bool logsFirst) =>
         new FrangipaniCluster(workstations: 2, rules: new() { LogBeforeMetadata = logsFirst })

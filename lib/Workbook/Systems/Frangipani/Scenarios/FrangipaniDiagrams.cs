@@ -23,29 +23,19 @@ internal static class FrangipaniDiagrams
     };
 
     /// <summary>The caption of a step in a scripted run; null for a routine event.</summary>
-    public static string? ExplainStep(TraceRecord record, Simulation run) => record switch
+    public static string? ExplainStep(TraceRecord record) => record switch
     {
         { Event: NodeCrashed } => $"{NameOf(record.Node)} crashes.",
         { Event: DirectoryListed or FileRead or FileTakenOut or FirstLockTaken or AssumedDead or LeaseLost } =>
             $"{NameOf(record.Node)} {record.Text}.",
-        { Kind: TraceKind.Sent, Message: Released } => ExplainRelease(record, run),
         { Kind: TraceKind.Sent } => ExplainMessage(record.Message, record.Node, record.Peer),
         _ => null,
     };
 
-    private static string ExplainRelease(TraceRecord release, Simulation run)
-    {
-        var lastRevoke = run.Trace.LookBackFrom(release)
-            .Where(earlier => earlier.Kind == TraceKind.Delivered && earlier.Node == release.Node)
-            .Select(earlier => earlier.Message)
-            .OfType<Revoke>()
-            .First();
-        return $"{release.Node} releases the lock on {Inode.NameOf(lastRevoke.Lock)}.";
-    }
-
     private static string? ExplainMessage(Message? message, NodeId from, NodeId to) => message switch
     {
         Revoke revoke => $"The lock server revokes {to}'s lock on {Inode.NameOf(revoke.Lock)}.",
+        Released released => $"{from} releases the lock on {Inode.NameOf(released.Lock)}.",
         WriteLog => $"{from} writes its log to Petal.",
         WriteBlock { Inode: { Names: not null } block } =>
             $"{from} writes the directory {Inode.NameOf(block.Number)}, which now lists {block.DescribeContents()}.",
