@@ -384,6 +384,8 @@ public static class Recipes
         var reply = await Retry(() => client.Exists(path, watch));
         if (reply.Error != ErrorCode.NoNode) return reply.IsOk;
 
+        if (!path.StartsWith('/')) return false;
+
         var parent = path[..path.LastIndexOf('/')];
         return await HasZnode(client, parent) && await WaitForChange(watch);
     }

@@ -63,6 +63,27 @@ public sealed class ZooKeeperLessonTests
         Assert.True(ZooKeeperExamples.MeasureLostCreate(isMarked: false) >= 3.Seconds());
     }
 
+    [Fact]
+    public void The_fence_outlasts_a_crash_of_the_file_server()
+    {
+        var zk = new ZooKeeperCluster().AddFileServer();
+        Assert.True(Write(epoch: 8));
+        zk.Crash(FileServer.Machine).Restart(FileServer.Machine);
+        Assert.False(Write(epoch: 5));
+
+        bool Write(long epoch)
+        {
+            FileReply? reply = null;
+            zk.DoAndWait("c1", async client =>
+                reply = await client.CallOutside<FileReply>(FileServer.Machine, new WriteFile("tasks", epoch)));
+            return reply!.IsOk;
+        }
+    }
+
+    [Fact]
+    public void A_rendezvous_at_a_path_without_a_slash_finds_nothing() =>
+        new ZooKeeperCluster().DoAndWait("c1", async client => Assert.Null(await client.Rendezvous("address")));
+
     private static ScenarioRun CutOffCoordinator(TimeSpan outage, bool isFenced)
     {
         var rules = ZooKeeperRules.All with { FenceOutsideStore = isFenced };

@@ -1,3 +1,4 @@
+using Workbook.Clusters;
 using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
@@ -19,15 +20,23 @@ public sealed class FileServer(bool isFencing = true) : Process
     /// <summary>The name of its machine.</summary>
     public const string Machine = "files";
 
+    private const string EpochFile = "epoch";
+
     private long _newestEpoch;
 
     /// <summary>An older coordinator has written after a newer one; null when none has.</summary>
     public Violation? FencingViolation { get; private set; }
 
     /// <inheritdoc/>
+    protected override void Start() => _newestEpoch = Disk.Load<long?>(EpochFile) ?? 0;
+
+    /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
         if (message is not WriteFile write) return;
+
+        // A fence that a crash could erase would let an old coordinator in again.
+        if (write.Epoch > _newestEpoch) Disk.Save(EpochFile, write.Epoch);
 
         var isStale = write.Epoch < _newestEpoch;
         var isAccepted = !isStale || !isFencing;
