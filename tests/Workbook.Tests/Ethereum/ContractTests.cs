@@ -32,6 +32,7 @@ public sealed class ContractTests
 
     [Theory]
     [InlineData("5b600056", true)]    // An endless loop.
+    [InlineData("600060001952", true)] // A write far beyond all memory.
     [InlineData("fe", false)]         // An invalid instruction uses up all gas, too.
     [InlineData("60006000fd", false)] // REVERT.
     public void A_receipt_says_whether_the_gas_ran_out(string code, bool isOutOfGas)

@@ -121,6 +121,22 @@ public sealed class EthereumLessonTests
         Assert.Equal(1.Ethers(), Rob(Contracts.SafeBank).Loot);
     }
 
+    [Fact]
+    public void A_tree_of_calls_says_when_the_mined_call_took_another_path()
+    {
+        var world = new EthereumCluster();
+        var casino = world.Alice.Deploy(Contracts.Casino, pay: 20.Ethers());
+        for (var bet = 0; bet < 10; bet++)
+        {
+            var before = world.State.BalanceOf(casino.Address);
+            var tree = world.Bob.CallAndTrace(casino, "play", pay: 1.Ethers());
+
+            var hasWon = world.State.BalanceOf(casino.Address) < before;
+            var showsPayout = tree.Count == 2;
+            Assert.Equal(hasWon != showsPayout, tree.Caption.Contains("another path", StringComparison.Ordinal));
+        }
+    }
+
     private static (UInt256 Loot, int Depth) Rob(Contract code)
     {
         var world = new EthereumCluster(nodes: 1);

@@ -114,6 +114,13 @@ internal sealed class Frame(Call call, int checkpoint)
         return ExitReason.Halted;
     }
 
+    /// <summary>No block has enough gas for so much memory.</summary>
+    private bool RefuseHugeMemory()
+    {
+        RunOutOfGas();
+        return false;
+    }
+
     /// <summary>
     /// Pays to grow the memory to the end of a range, and returns false if the gas runs out. An
     /// empty range costs nothing, at any offset.
@@ -121,12 +128,12 @@ internal sealed class Frame(Call call, int checkpoint)
     public bool TryExpandMemory(in UInt256 offset, in UInt256 size)
     {
         if (size.IsZero) return true;
-        if (offset > MaxMemory || size > MaxMemory) return false;
+        if (offset > MaxMemory || size > MaxMemory) return RefuseHugeMemory();
 
         var wordCount = (long)(offset.W0 + size.W0 + 31) / 32;
         var end = 32 * wordCount;
         if (end <= MemorySize) return true;
-        if (end > (long)MaxMemory) return false;
+        if (end > (long)MaxMemory) return RefuseHugeMemory();
 
         var growthCost = ComputeMemoryCost(wordCount) - ComputeMemoryCost(MemorySize / 32);
         if (!ChargeGas(growthCost)) return false;

@@ -107,7 +107,11 @@ public sealed class Wallet : IHasAddress, IDisplay
         var transaction = Prepare(contract, function, first, second, third, pay, gasLimit);
         _world.Submit(transaction);
         var tree = _world.TraceCalls(transaction);
-        tree.Caption = $"{_world.AwaitReceipt(transaction)}";
+        var receipt = _world.AwaitReceipt(transaction);
+        var isSamePath = (tree.Receipt!.Succeeded, tree.Receipt.GasUsed) == (receipt.Succeeded, receipt.GasUsed);
+        tree.Caption = isSamePath
+            ? $"{receipt}"
+            : $"{receipt}. This tree is from a trial run: in its block, the call took another path.";
         return tree;
     }
 
