@@ -125,6 +125,16 @@ public sealed class GfsLessonTests
         Assert.Contains(
             "/none", Assert.Throws<FileNotFoundException>(() => new GfsCluster().CopiesOf("/none")).Message);
 
+    [Fact]
+    public void No_write_is_held_for_a_server_that_may_become_the_primary()
+    {
+        var gfs = new GfsCluster(chunkservers: 3, seed: 2);
+        gfs.Append("/log", "a");
+        gfs.RunFor(2.Minutes());
+
+        Assert.All(gfs.Servers, server => Assert.Throws<ArgumentException>(() => gfs.HoldNextWrite(to: server)));
+    }
+
     private static GfsCluster RunTwoLongWrites(ulong seed)
     {
         var gfs = new GfsCluster(chunkservers: 3, seed: seed, options: new GfsOptions { MaxWriteSize = 3 });
