@@ -21,10 +21,12 @@ public sealed class ChainMovesTests
         Assert.Contains(ListCaptions(chain), sentence => sentence.Contains(caption, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Equal_answers_have_a_caption_each()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(20)]
+    public void Equal_answers_have_a_caption_each(int secondsBefore)
     {
-        var chain = new ChainCluster().DrawStepsFromNow();
+        var chain = new ChainCluster().RunFor(secondsBefore.Seconds()).DrawStepsFromNow();
         chain.Put("x", "1").Put("x", "1");
         chain.Get("x");
         chain.Get("x");

@@ -201,7 +201,7 @@ public sealed class NameTable
             var preorder = _preorders.Find(
                 open => open.Hash == claim && open.Sender.Equals(sent.Sender) && open.Height <= maxHeight);
             if (preorder is null)
-                return Reject(sent, "not preordered, or the preorder has expired") with { LacksPreorder = true };
+                return Reject(sent, "not preordered in an earlier block, or expired") with { LacksPreorder = true };
             paid = preorder.Price;
         }
 

@@ -63,7 +63,8 @@ internal static class ChainDiagrams
     };
 
     /// <summary>A picture uses each sentence once, so two equal answers need their times.</summary>
-    private static string FormatTime(TraceRecord record) => $"At {Words.Time(record.Time.SinceStart)}";
+    private static string FormatTime(TraceRecord record) =>
+        FormattableString.Invariant($"At {record.Time.SinceStart.TotalMilliseconds:#,0.#} ms");
 
     private static IEnumerable<(string Field, ReplayView View)> ListFields(Process process)
     {

@@ -100,7 +100,9 @@ public static class RealSpark
             if (spark.ExitCode == 0) return output.Result.Trim().Split('\n')[^1];
 
             // Python's errors are in the output. Java's are in the log, among many other lines.
-            var errorText = output.Result.Length > 0 ? output.Result : log.Result;
+            var hasPythonError = output.Result.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Any(line => !line.StartsWith("round ", StringComparison.Ordinal));
+            var errorText = hasPythonError ? output.Result : log.Result;
             throw new SparkException($"spark-submit failed, and said:\n{errorText.Trim()}");
         }
         catch (Win32Exception error)
