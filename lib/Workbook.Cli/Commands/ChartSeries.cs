@@ -61,11 +61,14 @@ internal sealed record ChartSeries(
     {
         if (value is not { } number) return Gap;
 
+        // A value with two decimals may be money.
+        if (Math.Round(number, 2) == number) return number.ToString("#,0.##", CultureInfo.InvariantCulture);
+
         const int maxDigits = 15;
         var values = Points.Select(point => point.Value).OfType<double>().ToList();
         var spread = (values.Max() - values.Min()) / values.Max(Math.Abs);
         var digits = spread > 0 ? (int)Math.Clamp(3.5 - Math.Log10(spread), 3, maxDigits) : 6;
-        var isWhole = number % 1 == 0 || Math.Abs(number) >= Math.Pow(10, digits - 1);
+        var isWhole = Math.Abs(number) >= Math.Pow(10, digits - 1);
         return number.ToString(isWhole ? "N0" : $"G{digits}", CultureInfo.InvariantCulture);
     }
 

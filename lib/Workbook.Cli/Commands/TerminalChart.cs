@@ -21,7 +21,7 @@ internal sealed class TerminalChart(JsonNode? layout)
         try
         {
             var chart = JsonNode.Parse(json);
-            var traces = chart?["data"]?.AsArray() ?? [];
+            var traces = (chart?["data"]?.AsArray() ?? []).Where(HasPoints).ToList();
             var series = traces.OfType<JsonNode>().Select(ChartSeries.Read).OfType<ChartSeries>().ToList();
             if (series.Count == 0 || series.Count < traces.Count) return null;
             return new Rows([.. new TerminalChart(chart!["layout"]).DrawParts(series)]);
@@ -31,6 +31,8 @@ internal sealed class TerminalChart(JsonNode? layout)
             // A cell can show any text under a chart's MIME type.
             return null;
         }
+
+        static bool HasPoints(JsonNode? trace) => trace?["x"] is not JsonArray { Count: 0 };
     }
 
     private IEnumerable<IRenderable> DrawParts(List<ChartSeries> series)

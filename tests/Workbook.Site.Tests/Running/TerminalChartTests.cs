@@ -47,6 +47,11 @@ public sealed class TerminalChartTests
     [InlineData("""{"data": [{"type": "bar", "x": [], "y": []}]}""")]
     public void An_empty_chart_is_left_to_its_sentence(string json) => Assert.Null(TerminalChart.Draw(json));
 
+    [Fact]
+    public void Money_keeps_its_cents_and_an_empty_line_hides_no_other() => Assert.Matches(
+        @"(?s)1,234\.56.*12\.35",
+        Print("""{"data": [{"name": "paid", "x": [1, 2], "y": [1234.56, 12.35]}, {"x": [], "y": []}]}"""));
+
     private static string Print(string json)
     {
         using var text = new StringWriter();
