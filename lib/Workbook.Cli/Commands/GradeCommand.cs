@@ -150,6 +150,7 @@ internal sealed class GradeCommand
     private async Task<int> GradeStudentAsync(ParseResult parsed, Download download, CancellationToken stop)
     {
         RejectOptions(parsed, [_shard], "This is one student's work");
+        if (parsed.GetValue(_output) is { } output) GradeBook.RefuseClassFolder(output);
         var submission = download.Submissions[0];
         var lab = parsed.GetValue(_lab) is { } name
             ? GradedLabs.GetByName(name)
