@@ -148,6 +148,21 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
+    [Fact]
+    public async Task A_chain_runs_a_cell_whose_last_result_was_empty()
+    {
+        await using var open = await OpenAsync("examples.html");
+        var first = new CellOnPage(open.Page, "checker");
+        var second = new CellOnPage(open.Page, "history-passes");
+        await second.SetCodeAsync("if (initial != \"0\") Console.WriteLine(initial);");
+        await second.RunToEndAsync();
+
+        await first.ChangeAsync("var initial = \"0\";", "var initial = \"7\";");
+        await first.RunToEndAsync();
+
+        await Expect(second.Output).ToHaveTextAsync("7");
+    }
+
     private static Task<string[]> ListCellsAsync(OpenPage open, string condition) => open.Page
         .Locator($"section.cell{condition}")
         .EvaluateAllAsync<string[]>("cells => cells.map(cell => cell.id.slice('cell-'.length))");

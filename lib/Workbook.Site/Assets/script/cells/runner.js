@@ -46,8 +46,12 @@ function createRunner(onEnd) {
     mutation: /Mutant\.Of/,
     newtonsoft: /Newtonsoft|NBitcoin|Nethereum|Plotly|FSharp/,
   });
-  // The same for the packs with files that cells read.
-  const dataPatterns = Object.entries({ data: /FindSample|["/]data["/]/, book: /MobyDick/, flights: /UsFlights/ });
+  // The same for the packs with files that cells read. A loaded script may read any of them.
+  const dataPatterns = Object.entries({
+    data: /FindSample|["/]data["/]|#load|#!import/,
+    book: /MobyDick|#load|#!import/,
+    flights: /UsFlights|#load|#!import/,
+  });
   /** @type {(patterns: [string, RegExp][], text: string) => string[]} */
   const findMatchingPacks = (patterns, text) =>
     patterns.filter(([, pattern]) => pattern.test(text)).map(([name]) => name);

@@ -184,8 +184,9 @@ export const cellRuns = (function running() {
       if (chain !== currentChain || hasUnapprovedCode(cell)) return;
       if (!state || !cellResults.isForReading(cell) || !isRendered(cell)) continue;
 
-      const sharedInputs = cellResults.listInputs(cell).filter(input => usedCells.includes(input));
-      if (!cellResults.isOutdated(cell, sharedInputs)) continue;
+      const inputs = cellResults.listInputs(cell);
+      if (!cellResults.isOutdated(cell, inputs.filter(input => usedCells.includes(input)))) continue;
+      if (inputs.some(input => !usedCells.includes(input) && hasUnapprovedCode(cellText.cellAt(input)))) return;
       if (!await beginRun(state, undefined, first)) return;
     }
   }
@@ -281,7 +282,7 @@ export const cellRuns = (function running() {
       });
       if (!isCurrentRun()) return;
 
-      if (state.hasOldOutputs) keepRunBarStill(pressedCell, () => clearOutputs(state));
+      if (state.hasOldOutputs) keepRunBarStill(pressedCell, () => showEmptyResult(state));
       cell.querySelector(":scope > .interim")?.remove();
       const seconds = (performance.now() - startTime) / 1000;
       const failureMessage = isLabOrCheck ? "The code has an error." : "The cell failed.";
@@ -364,6 +365,13 @@ export const cellRuns = (function running() {
     oldNodes.forEach(node => node.remove());
     if (!state.protocol) state.published ??= oldNodes;
     state.nodesByOutput = [];
+  }
+
+  // An empty result can become outdated, too. A cell that only declares things has no result at all.
+  /** @param {RunState} state */
+  function showEmptyResult(state) {
+    clearOutputs(state);
+    if (state.published?.length) showOutput(state, 0, '<div class="output" hidden></div>');
   }
 
   /** @type {(state: RunState, outputIndex: number, html: string) => void} */
