@@ -11,9 +11,11 @@ internal static class CellImports
     private const string Command = "#!import";
 
     /// <summary>The path that a line imports; null for any other line.</summary>
+    /// <remarks>A line behind a false <c>#if</c> imports nothing.</remarks>
     internal static string? FindPath(DirectiveTriviaSyntax line) =>
         line.ToString().Trim().Split([' ', '\t'], 2) switch
         {
+            _ when !line.IsActive => null,
             [Command] => "",
             [Command, var path] => path.Trim().Trim('"'),
             _ => null,

@@ -15,7 +15,10 @@ internal sealed class NotebookSources(string folder) : SourceFileResolver([], fo
     public override SourceText ReadText(string resolvedPath)
     {
         var text = base.ReadText(resolvedPath);
-        var withChecks = IsInterruptible ? Interruption.WithChecks(CellSyntax.Parse(text.ToString()).SyntaxTree) : null;
+        if (!IsInterruptible) return text;
+
+        var tree = CellSyntax.Parse(text.ToString()).SyntaxTree;
+        var withChecks = Interruption.WithChecks(tree, sparesExplorations: true);
         return withChecks is null ? text : SourceText.From(withChecks, text.Encoding);
     }
 

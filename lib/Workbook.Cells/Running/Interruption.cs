@@ -67,9 +67,16 @@ public static class Interruption
     internal static void SetToken(CancellationToken interrupt) => CellToken.Value = interrupt;
 
     /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
-    internal static string? WithChecks(SyntaxTree cell)
+    /// <param name="cell">The code.</param>
+    /// <param name="sparesExplorations">
+    /// Leaves the arguments of <c>Explore</c> alone, because its report quotes them.
+    /// </param>
+    internal static string? WithChecks(SyntaxTree cell, bool sparesExplorations = false)
     {
-        var nodes = cell.GetRoot().DescendantNodes(node => !MustFinish(node.Parent)).ToList();
+        var nodes = cell.GetRoot()
+            .DescendantNodes(node =>
+                !MustFinish(node.Parent) && !(sparesExplorations && QuotedArguments.IsExploration(node)))
+            .ToList();
         var wrappers = nodes.SelectMany(ListWrappers).ToList();
         var arrowChanges = nodes.OfType<ArrowExpressionClauseSyntax>().SelectMany(ConvertToBlock);
 

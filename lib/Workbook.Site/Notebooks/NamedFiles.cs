@@ -109,7 +109,8 @@ internal sealed class NamedFiles
 
         // A pattern, or the start of a path, leads to its folder.
         var parent = Path.GetDirectoryName(text.Split('*', '?')[0] + "_");
-        if (string.IsNullOrEmpty(parent)) return FilePattern.FindMatches(Folder, text);
+        var isRegularExpression = text.Contains('\\');
+        if (string.IsNullOrEmpty(parent)) return isRegularExpression ? [] : FilePattern.FindMatches(Folder, text);
         var isFolder = parent != Path.GetPathRoot(parent) && Directory.Exists(Path.Combine(Folder, parent));
         return isFolder ? [Path.GetFullPath(parent, Folder)] : [];
     }

@@ -149,9 +149,11 @@ internal sealed class CourseRun
         if (!_source.HasNewInputs(text, _lecturesByFile[text.File])) return false;
         if (!HasRun(text)) return true;
 
-        // The change may be its own, and a cell such as File.Copy can't run twice.
+        // The change may be its own, and a cell such as File.Copy can't run twice. A run with a
+        // key has changed no data.
         var files = new NamedFiles(text.Read());
-        var earlierRuns = _texts.TakeWhile(other => other != text).Where(HasRun);
+        var earlierRuns = _texts.TakeWhile(other => other != text)
+            .Where(other => HasRun(other) && _lecturesByFile[other.File].CacheKey is null);
         return earlierRuns.Any(other => files.MayShareFilesWith(new NamedFiles(other.Read())));
     }
 

@@ -127,9 +127,26 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
     private static IEnumerable<Stamp> StampFiles(IEnumerable<string> files, bool areLinked) =>
         from file in files.Select(file => new FileInfo(file))
         where file.Exists
-        select new Stamp(file.FullName, file.Length, file.LastWriteTimeUtc, areLinked);
+        select new Stamp(file.FullName, file.Length, ReadVersion(file), areLinked);
 
-    private sealed record Stamp(string File, long Length, DateTime Time, bool IsLinked);
+    /// <summary>
+    /// A cell may write a Markdown page in each render, so only a new text counts as a change.
+    /// </summary>
+    private static long ReadVersion(FileInfo file)
+    {
+        // A pipe has the length 0, and might be read forever.
+        if (!NotebookFile.IsMarkdown(file.Name) || file.Length == 0) return file.LastWriteTimeUtc.Ticks;
+        try
+        {
+            return File.ReadAllText(file.FullName).GetHashCode(StringComparison.Ordinal);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return file.LastWriteTimeUtc.Ticks;
+        }
+    }
+
+    private sealed record Stamp(string File, long Length, long Version, bool IsLinked);
 }
 
 /// <summary>The changes since the last render.</summary>

@@ -179,6 +179,47 @@ public sealed class DataFilesTests : IDisposable
         Assert.Equal(differsEachTime, third.Notice is not null);
     }
 
+    [Fact]
+    public async Task A_notebook_does_not_run_twice_because_an_earlier_one_reads_the_same_file()
+    {
+        Write("in.txt", "input");
+        Write("a.dib", """Read("in.txt")""");
+        Write("b.dib", """Copy("in.txt", "copy.txt")""");
+        var copies = 0;
+
+        await RenderAsync(notebook => notebook.Name == "b" ? Write("copy.txt", $"{++copies}") : "");
+
+        Assert.Equal(1, copies);
+    }
+
+    [Theory]
+    [InlineData("""Regex.Replace(text, @"\s*", "")""")]
+    [InlineData("#if false\n#!import secret.cs\n#endif")]
+    public void A_regular_expression_and_inactive_code_name_no_file(string code)
+    {
+        Write("secret.cs", "// The answers.");
+        var notebook = Write("count.dib", code);
+
+        var named = new NamedFiles(new NotebookText(notebook, new Course(_folder, _workbook.Root)).Read());
+
+        Assert.Empty(named.Paths.Concat(named.Scripts));
+    }
+
+    [Fact]
+    public async Task A_served_course_settles_although_a_cell_writes_a_page()
+    {
+        Write("count.dib", "File.WriteAllText(path, report)");
+        var runs = 0;
+        await using var server = await ServeAsync(() =>
+        {
+            Assert.True(++runs < 10, "The renders do not end.");
+            Write("report.md", "# Report");
+            Thread.Sleep(300);
+        });
+
+        Assert.InRange(runs, 1, 9);
+    }
+
     private Task<RenderResult> RenderAsync(Func<Notebook, string> runCell) => new SiteRenderer(
         new() { Root = _folder, Home = _workbook.Root, Scripts = _workbook.Scripts, Jobs = 1 },
         (notebook, _, _, _) =>
