@@ -353,6 +353,7 @@ test("a notebook that is out of sight gets no command, which would reach another
 test("a check is a C# cell in the protocol's section, also below a cell of the reader's", async () => {
   for (const [options, expected] of [
     [{ between: [{ text: "1 + 1" }, { kind: "markup", text: "It calls `.Play()`." }] }, "notice"],
+    [{ between: [{ text: "new RaftCluster().Play(raft => raft.Quiesce())" }] }, "notice"],
     [{ between: [{ kind: "markup", text: "## Another topic" }] }, "saved"],
     [{ between: [{ text: "class Other;", metadata: { metadata: { tags: ["protocol"] } } }] }, "saved"],
     [{ language: "python" }, "saved"],

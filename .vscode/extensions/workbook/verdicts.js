@@ -6,7 +6,7 @@ const {
 } = require("vscode");
 const { isFolded } = require("./folds.js");
 
-const notice = "⚠ **The protocol above has not been checked.** Run its cell first, and then this check.";
+const notice = "⚠ **The protocol above has not been checked.** Run its cell without errors, and this check follows.";
 
 /** For each protocol's cell: its text, the time of its last edit, and whether that text has run. */
 const protocols = new WeakMap();
@@ -20,12 +20,14 @@ const showsNotice = check => check.outputs.length === 1
   && new TextDecoder().decode(check.outputs[0].items[0]?.data) === notice;
 
 // ProtocolSection.cs takes the next code cell. Here, the reader may have put cells between the two.
+// Those may play a run, too, but only the lecture's check is folded.
 function findCheck(protocol) {
+  const candidates = [];
   for (const cell of protocol.notebook.getCells().slice(protocol.index + 1)) {
     if (isProtocol(cell) || isHeading(cell)) break;
-    if (isCSharp(cell) && cell.document.getText().includes(".Play(")) return cell;
+    if (isCSharp(cell) && cell.document.getText().includes(".Play(")) candidates.push(cell);
   }
-  return undefined;
+  return candidates.find(isFolded) ?? candidates[0];
 }
 
 // If the notebook has no editor, the command would take the active cell of another notebook.
