@@ -171,7 +171,7 @@ public sealed class NotebookTests : IDisposable
 
         AssertJson(
             """
-            {"kernelspec": {"display_name": ".NET (C#)", "language": "C#", "name": ".net-csharp"},
+            {"kernelspec": {"display_name": ".NET (C#)", "language": "csharp", "name": ".net-csharp"},
              "language_info": {"name": "C#"},
              "polyglot_notebook": {"kernelInfo": {"defaultKernelName": "csharp", "items": [{"aliases": [], "name": "csharp"}]}}}
             """, root["metadata"]);
