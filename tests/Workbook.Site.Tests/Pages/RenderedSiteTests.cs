@@ -42,15 +42,16 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
 
     /// <summary>
     /// Apart from the scripts that all share, and from runs and figures, which are what a reader
-    /// came for.
+    /// came for. The limit catches an accident, such as a script in every output. The largest page
+    /// of version 1.4 has 390 KB, so a lecture has room to grow.
     /// </summary>
     [Fact, CourseTest]
-    public void A_page_of_a_lecture_weighs_less_than_450_KB()
+    public void A_page_of_a_lecture_weighs_less_than_600_KB()
     {
         var heavy = Directory.EnumerateFiles(Rendered, "*.ipynb").Select(file => Path.ChangeExtension(file, ".html"))
             .Select(file =>
                 (Name: Path.GetFileName(file), KiloBytes: Data().Replace(File.ReadAllText(file), "").Length / 1000))
-            .Where(page => page.KiloBytes >= 450).ToList();
+            .Where(page => page.KiloBytes >= 600).ToList();
 
         Assert.Empty(heavy);
     }
