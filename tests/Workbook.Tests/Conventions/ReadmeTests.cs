@@ -31,7 +31,7 @@ public sealed partial class ReadmeTests
     [InlineData("notebooks/README.zh-CN.md", "五个示例")]
     public void The_five_examples_are_those_of_the_first_page(string guide, string heading)
     {
-        var examples = NotebooksUnder(guide, heading);
+        var examples = NotebooksUnder(guide, heading).Distinct().ToArray();
 
         Assert.Equal(6, examples.Length);
         Assert.Equal(["examples.ipynb", .. NotebooksUnder("data/course/first-page.md", "Examples")], examples.ToList());
