@@ -90,10 +90,10 @@ internal sealed class OutdatedTypes
     {
         var model = code.Cell.GetSemanticModel(code.Node.SyntaxTree);
         return from name in ListNames(code.Node)
-            let meaning = model.GetSymbolInfo(name)
-            let symbol = meaning.Symbol ?? meaning.CandidateSymbols.FirstOrDefault()
-            where symbol is { ContainingSymbol: INamedTypeSymbol { IsScriptClass: true } }
-            select symbol.Name;
+               let meaning = model.GetSymbolInfo(name)
+               let symbol = meaning.Symbol ?? meaning.CandidateSymbols.FirstOrDefault()
+               where symbol is { ContainingSymbol: INamedTypeSymbol { IsScriptClass: true } }
+               select symbol.Name;
     }
 
     private static IEnumerable<string> ListDeclaredNames(MemberDeclarationSyntax member) => member switch
