@@ -118,4 +118,14 @@ public sealed class WaitingVerbTests
 
         Assert.Equal(4, raft.Quiesce().Leader!.Configuration.Servers.Count());
     }
+
+    [Fact]
+    public void Quiesce_does_not_wait_for_what_can_not_happen()
+    {
+        var raft = new RaftCluster(3, rules: RaftRules.All with { NoOpAtTermStart = false }).RunUntilLeader().Add("s4");
+        raft.Leader!.ChangeServers(raft.Servers);
+        raft.Quiesce();
+
+        new FtCluster(Programs.Peek).StartRequest("c1", 42).RunFor(20.Milliseconds()).Quiesce();
+    }
 }
