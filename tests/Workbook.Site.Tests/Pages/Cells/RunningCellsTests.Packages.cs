@@ -23,7 +23,7 @@ public sealed partial class RunningCellsTests
 
         var fetched = await FetchedAsync(open.Page);
         Assert.Equal(packs.Split(' '), PacksOf(fetched));
-        Assert.InRange(fetched.Sum(SizeOnTheLine), 1, MaxStageBytes + MaxAddedBytes);
+        Assert.InRange(fetched.Sum(SizeOnTheLine), 1, MaxStageWithPackagesBytes);
         Assert.Empty(open.Complaints);
     }
 

@@ -9,6 +9,7 @@ public sealed partial class RunningCellsTests
     // These limits catch an accident, such as a pack that is no longer trimmed. So they lie about a
     // quarter above the sizes of version 1.4, and the step `measure` tells the exact figure.
     private const int MaxStageBytes = 11_000_000;
+    private const int MaxStageWithPackagesBytes = 12_200_000;
 
     /// <summary>For the compiler, and again for all packages together.</summary>
     private const int MaxAddedBytes = 5_500_000;
