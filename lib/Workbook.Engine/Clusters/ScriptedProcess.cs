@@ -26,9 +26,10 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     /// <summary>The original decides whether the script counts as the user's code.</summary>
     internal void DoWrapped(Func<TSelf, Task> script, Delegate original)
     {
-        _hasUserScript |= !CodePlace.IsLibraryCode(original.Method.DeclaringType);
+        var isUserCode = !CodePlace.IsLibraryCode(original.Method.DeclaringType);
+        _hasUserScript |= isUserCode;
         var run = OwnHost is SimulatedHost { IsOver: false } host ? host.Node.Simulation : null;
-        var markEnded = run?.OpenScripts.Add(Self, original);
+        var markEnded = run?.OpenScripts.Add(Self, isUserCode);
         Spawn(async () =>
         {
             await script((TSelf)this);

@@ -5,11 +5,11 @@ internal sealed class OpenScripts
 {
     private readonly List<Script> _scripts = [];
 
-    private sealed class Script(NodeId node, Delegate code)
+    private sealed class Script(NodeId node, bool isUserCode)
     {
         public NodeId Node => node;
 
-        public bool IsUserCode => !CodePlace.IsLibraryCode(code.Method.DeclaringType);
+        public bool IsUserCode => isUserCode;
     }
 
     public int Count => _scripts.Count;
@@ -18,9 +18,9 @@ internal sealed class OpenScripts
     public bool HasUserCode => _scripts.Exists(script => script.IsUserCode);
 
     /// <summary>Adds a script, and returns the action that removes it.</summary>
-    public Action Add(NodeId node, Delegate code)
+    public Action Add(NodeId node, bool isUserCode)
     {
-        var script = new Script(node, code);
+        var script = new Script(node, isUserCode);
         _scripts.Add(script);
         return () => _scripts.Remove(script);
     }
