@@ -46,19 +46,24 @@ function createRunner(onEnd) {
     mutation: /Mutant\.Of/,
     newtonsoft: /Newtonsoft|NBitcoin|Nethereum|Plotly|FSharp/,
   });
-  // The same for the packs with files that cells read. A loaded script may read any of them.
+  // The same for the packs with files that cells read.
   const dataPatterns = Object.entries({
-    data: /FindSample|["/]data["/]|#load|#!import/,
-    book: /MobyDick|#load|#!import/,
-    flights: /UsFlights|#load|#!import/,
+    data: /FindSample|["/]data["/]/,
+    book: /MobyDick/,
+    flights: /UsFlights/,
   });
+  const dataPacks = dataPatterns.map(([name]) => name);
   /** @type {(patterns: [string, RegExp][], text: string) => string[]} */
   const findMatchingPacks = (patterns, text) =>
     patterns.filter(([, pattern]) => pattern.test(text)).map(([name]) => name);
   /** @param {string} text */
   const packagesFor = text => findMatchingPacks(packagePatterns, text);
   /** @param {string} code */
-  const dataPacksFor = code => findMatchingPacks(dataPatterns, code).filter(name => partsOf(name).length > 0);
+  const dataPacksFor = code => {
+    // A loaded script may read any of them.
+    const names = /#load|#!import/.test(code) ? dataPacks : findMatchingPacks(dataPatterns, code);
+    return names.filter(name => partsOf(name).length > 0);
+  };
   /** @param {string} code */
   const packsFor = code => [...packagesFor(code), ...dataPacksFor(code)];
 
@@ -203,7 +208,7 @@ function createRunner(onEnd) {
   /** @type {(sources: string[], onProgress: OnProgress, extraPacks: string[]) => Promise<string[]>} */
   async function packsForCell(sources, onProgress, extraPacks) {
     const allPacks = packsFor(sources.join());
-    const rarePacks = ["charts", "mutation", ...dataPatterns.map(([name]) => name)];
+    const rarePacks = ["charts", "mutation", ...dataPacks];
     const lacksRarePack = rarePacks.some(name => allPacks.includes(name) && !sentPacks.has(name));
     if (pagePlan.runsAllCells || !lacksRarePack) return [...extraPacks, ...allPacks];
     const question = JSON.stringify({ want: "needs", sources, position: 0 });
