@@ -63,6 +63,9 @@ public sealed partial class SimulatedNetwork
     /// <summary>The messages held back, oldest first.</summary>
     public IReadOnlyList<HeldMessage> Held => _heldMessages;
 
+    /// <summary>Whether a condition of <see cref="Hold"/> still picks messages.</summary>
+    public bool IsHolding => _shouldHold is not null;
+
     /// <summary>The number of messages sent.</summary>
     public long Sent { get; private set; }
 

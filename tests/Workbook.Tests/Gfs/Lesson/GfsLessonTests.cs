@@ -66,6 +66,18 @@ public sealed class GfsLessonTests
     }
 
     [Fact]
+    public void A_hold_that_was_released_before_its_write_takes_no_later_record()
+    {
+        var gfs = new GfsCluster(chunkservers: 3, seed: 1);
+        gfs.Append("/log", "a");
+        var secondary = gfs.SecondaryOf("/log");
+        gfs.HoldNextWrite(to: secondary).Run.Network.ReleaseAll();
+        gfs.HoldNextWrite(to: secondary).Append("/log", "b");
+
+        Assert.Equal("a · b", gfs.CopiesOf("/log").Single(copy => copy.Server == secondary).Content);
+    }
+
+    [Fact]
     public void An_append_outlasts_a_dead_primary_s_long_lease()
     {
         var gfs = new GfsCluster(chunkservers: 3, seed: 2, options: new GfsOptions { Lease = 300.Seconds() });
