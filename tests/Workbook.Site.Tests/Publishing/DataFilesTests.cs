@@ -206,18 +206,17 @@ public sealed class DataFilesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_served_course_settles_although_a_cell_writes_a_page()
+    public async Task A_page_that_a_cell_writes_again_with_the_same_text_is_no_change()
     {
-        Write("count.dib", "File.WriteAllText(path, report)");
-        var runs = 0;
-        await using var server = await ServeAsync(() =>
-        {
-            Assert.True(++runs < 10, "The renders do not end.");
-            Write("report.md", "# Report");
-            Thread.Sleep(300);
-        });
+        var report = Write("report.md", "# Report");
+        var watched = new WatchedFiles(new Course(_folder, _workbook.Root), TimeSpan.FromMilliseconds(1));
+        watched.Start();
 
-        Assert.InRange(runs, 1, 9);
+        File.SetLastWriteTimeUtc(report, File.GetLastWriteTimeUtc(report).AddMinutes(1));
+        var notes = Write("notes.md", "# Notes");
+        var changes = await watched.WaitForChangesAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal([notes], changes.Files);
     }
 
     private Task<RenderResult> RenderAsync(Func<Notebook, string> runCell) => new SiteRenderer(
