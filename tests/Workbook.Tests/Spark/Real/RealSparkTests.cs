@@ -90,6 +90,24 @@ public sealed class RealSparkTests
         Assert.Contains("listens on 127.0.0.1", error.Message);
     }
 
+    [Fact, Slow]
+    public void A_real_Spark_that_dies_after_its_first_round_shows_the_log_and_not_its_progress()
+    {
+        RequireMaster();
+        using var folder = new MapReduceInputs.Folder();
+        var program = folder.Write("dies.py", """
+            import os, pyspark
+            pyspark.SparkContext().setLogLevel("INFO")
+            print("round 1: the largest change is 1.0e-01", flush=True)
+            os._exit(3)
+            """);
+
+        var error = Assert.Throws<SparkException>(() => RealSpark.CompareRanks("local[1]", program, Links));
+
+        Assert.Contains("SparkContext", error.Message);
+        Assert.DoesNotContain("the largest change", error.Message);
+    }
+
     [Theory, Slow]
     [InlineData("notebooks", ".ipynb")]
     [InlineData("lib", ".md")]
