@@ -11,14 +11,17 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class RenderScreen
 {
+    private const string EraseBelowCursor = "\e[J";
+
     public static Task<RenderResult> ShowAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
         Console.IsOutputRedirected ? render(new LineReporter()) : ShowBarsAsync(render);
 
     /// <summary>Writes a line during a render. On a terminal, it appears above the bars.</summary>
     public static void PrintLine(string line)
     {
-        if (Console.IsOutputRedirected) Console.WriteLine(Sanitize(line));
-        else AnsiConsole.WriteLine(Sanitize(line));
+        // Spectre writes over the bars without erasing them, and would break a path at its blanks.
+        if (Console.IsOutputRedirected || !AnsiConsole.Profile.Capabilities.Ansi) Console.WriteLine(Sanitize(line));
+        else AnsiConsole.Write(new ControlCode($"{EraseBelowCursor}{Sanitize(line)}{Environment.NewLine}"));
     }
 
     private static Task<RenderResult> ShowBarsAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
@@ -96,18 +99,19 @@ internal static class RenderScreen
             _totalBar.Value = progress.EndedNotebooks;
             _totalBar.Description = $"[bold]{progress.EndedNotebooks} of {progress.TotalNotebooks}[/]";
 
-            var bar = _barsByNotebook.GetOrAdd(progress.Name, name => _context.AddTask(EscapeMarkup(name)));
-            bar.MaxValue = Math.Max(1, progress.CellCount);
-            bar.Value = progress.Result is null ? progress.DoneCells : bar.MaxValue;
-            bar.Description = progress switch
+            if (progress.Result is { } result)
             {
-                { Result: { } result } => $"{EscapeMarkup(progress.Name)} [gray]{DescribeOutcome(result)}[/]",
-                { Note: { } note } => $"{EscapeMarkup(progress.Name)} [gray]{EscapeMarkup(note)}[/]",
-                _ => EscapeMarkup(progress.Name),
-            };
-            if (progress.Result is null) return;
-            bar.StopTask();
-            if (progress.Result.Failures is [var first, ..]) PrintLine(first);
+                // Finished bars would push the bar for all out of a small window.
+                if (_barsByNotebook.TryRemove(progress.Name, out var finishedBar)) _context.RemoveTask(finishedBar);
+                if (result.Failures is [var first, ..]) PrintLine(first);
+                return;
+            }
+
+            var name = EscapeMarkup(progress.Name);
+            var bar = _barsByNotebook.GetOrAdd(progress.Name, _ => _context.AddTask(name));
+            bar.MaxValue = Math.Max(1, progress.CellCount);
+            bar.Value = progress.DoneCells;
+            bar.Description = progress.Note is { } note ? $"{name} [gray]{EscapeMarkup(note)}[/]" : name;
         }
     }
 }

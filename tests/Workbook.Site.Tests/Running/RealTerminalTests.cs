@@ -1,14 +1,18 @@
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Pages;
+using Workbook.Site.Tests.Publishing;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;
 
-/// <summary>The screen that <c>workbook run</c> leaves in a terminal emulator, tmux.</summary>
+/// <summary>The screen that a command leaves in a terminal emulator, tmux.</summary>
 [Slow]
 public sealed class RealTerminalTests : IDisposable
 {
+    private static readonly string Program =
+        $"'{DotNet.Path}' '{Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll")}'";
+
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -18,8 +22,7 @@ public sealed class RealTerminalTests : IDisposable
     [InlineData(80)]
     public async Task Progress_leaves_no_trace_and_no_line_wraps(int columns)
     {
-        var folders = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator);
-        Assert.SkipUnless(folders.Any(folder => File.Exists(Path.Combine(folder, "tmux"))), "tmux is not installed.");
+        RequireTmux();
         Cell[] cells =
         [
             Samples.Code("setup", "#r \"Workbook.dll\"\nusing Plotly.NET.CSharp;\nusing System.Threading;"),
@@ -33,8 +36,7 @@ public sealed class RealTerminalTests : IDisposable
                 """),
         ];
         _folder.Write("mine.ipynb", NotebookFile.Format(new Notebook("mine.ipynb", cells)));
-        var program = Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll");
-        var command = $"'{DotNet.Path}' '{program}' run mine --timeout 5m; echo exited; sleep 600";
+        var command = $"{Program} run mine --timeout 5m; echo exited; sleep 600";
 
         await RunTmuxAsync("new-session", "-d", "-x", $"{columns}", "-y", "40", command);
         try
@@ -51,6 +53,37 @@ public sealed class RealTerminalTests : IDisposable
         {
             await RunTmuxAsync("kill-server");
         }
+    }
+
+    [Fact]
+    public async Task A_render_has_bars_only_for_all_and_for_what_runs_and_its_messages_stand_alone()
+    {
+        RequireTmux();
+        using var repository = new SmallRepository();
+        repository.Add("01-fails", (Samples.Code("fails", "throw new Exception(\"No.\");"), null));
+        repository.Add("02-waits", (Samples.Code("waits", "System.Threading.Thread.Sleep(-1);"), null));
+
+        // Spectre draws no bars where it recognizes a build server.
+        var command = $"cd '{repository.Root}'; env -u GITHUB_ACTIONS {Program} render -j 1; echo exited; sleep 600";
+        await RunTmuxAsync("new-session", "-d", "-x", "120", "-y", "24", command);
+        try
+        {
+            var lines = (await WaitForScreenAsync("02-waits")).Split('\n');
+
+            Assert.Contains(lines, line => line.Contains("No.", StringComparison.Ordinal));
+            Assert.Contains(lines, line => line.StartsWith("1 of 2", StringComparison.Ordinal));
+            Assert.All(lines.Where(line => line.Contains('%')), line => Assert.Matches("^(1 of 2|02-waits)", line));
+        }
+        finally
+        {
+            await RunTmuxAsync("kill-server");
+        }
+    }
+
+    private static void RequireTmux()
+    {
+        var folders = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator);
+        Assert.SkipUnless(folders.Any(folder => File.Exists(Path.Combine(folder, "tmux"))), "tmux is not installed.");
     }
 
     private async Task<string> WaitForScreenAsync(string text)
