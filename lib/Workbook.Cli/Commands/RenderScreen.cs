@@ -21,7 +21,7 @@ internal static class RenderScreen
     {
         // Spectre writes over the bars without erasing them, and would break a path at its blanks.
         if (Console.IsOutputRedirected || !AnsiConsole.Profile.Capabilities.Ansi) Console.WriteLine(Sanitize(line));
-        else AnsiConsole.Write(new ControlCode($"{EraseBelowCursor}{Sanitize(line)}{Environment.NewLine}"));
+        else AnsiConsole.Write(new ControlCode($"{EraseBelowCursor}{Sanitize(line)}\n"));
     }
 
     private static Task<RenderResult> ShowBarsAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
