@@ -247,7 +247,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         while (Now < deadline)
         {
             var lookupReply = FindCachedPrimary(file, index)
-                ?? await AskMaster(new FindLeaseHolder(file, index, failedVersion), deadline - Now);
+                ?? await AskForPrimary(new FindLeaseHolder(file, index, failedVersion), deadline);
             if (lookupReply is not ChunkLocation location) return lookupReply;
             _primaryByFile[file] = location;
 
@@ -278,6 +278,17 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         }
 
         return reply as Refused ?? new Refused(GfsError.NotNow, $"Nobody who leads on {file} answers.");
+    }
+
+    /// <summary>If the file was deleted, the client asks again, and so gets a new file.</summary>
+    private async Task<Message> AskForPrimary(FindLeaseHolder request, Instant deadline)
+    {
+        while (true)
+        {
+            var reply = await AskMaster(request, deadline - Now);
+            if (reply is not FileDeleted deletion) return reply;
+            request = request with { DeletedAt = deletion.At };
+        }
     }
 
     private ChunkLocation? FindCachedPrimary(string file, int? index)

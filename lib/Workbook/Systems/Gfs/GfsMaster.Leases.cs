@@ -17,6 +17,12 @@ public sealed partial class GfsMaster
     private async Task<Message> FindPrimary(FindLeaseHolder request)
     {
         if (!IsValidPath(request.File)) return RefuseInvalidPath(request.File);
+        if (!_log.Files.ContainsKey(request.File) && FindNewestHiddenPath(request.File) is { } hiddenPath)
+        {
+            var deletedAt = _log.Files[hiddenPath].DeletedAt!.Value.SinceStart;
+            if (request.DeletedAt != deletedAt) return new FileDeleted(deletedAt);
+        }
+
         var file = _log.Files.GetValueOrDefault(request.File) ?? new GfsFile([]);
         var index = request.Index ?? Math.Max(0, file.Chunks.Count - 1);
         if (index > file.Chunks.Count)

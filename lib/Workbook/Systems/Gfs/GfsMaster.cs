@@ -153,17 +153,19 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
 
     private Message RestoreFile(FileOrder order)
     {
-        // Valid paths have no spaces, so only the hidden names from HideFile match.
-        var newestHiddenPath = _log.Files.Keys
-            .Where(path => path.StartsWith($"{order.File} ", StringComparison.Ordinal))
-            .OrderBy(path => _log.Files[path].DeletedAt?.Ticks)
-            .LastOrDefault();
+        var newestHiddenPath = FindNewestHiddenPath(order.File);
         if (newestHiddenPath is null) return RefuseMissingFile($"{order.File} among the deleted ones");
         if (_log.Files.ContainsKey(order.File)) return RefuseExistingFile(order.File);
 
         _log.Rename(newestHiddenPath, order.File, deletedAt: null, order.Id);
         return new Done();
     }
+
+    // Valid paths have no spaces, so only the hidden names from HideFile match.
+    private string? FindNewestHiddenPath(string file) => _log.Files.Keys
+        .Where(path => path.StartsWith($"{file} ", StringComparison.Ordinal))
+        .OrderBy(path => _log.Files[path].DeletedAt?.Ticks)
+        .LastOrDefault();
 
     /// <summary>
     /// A snapshot revokes the leases, and then only logs that two files have the same chunks

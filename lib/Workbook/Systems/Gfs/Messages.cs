@@ -18,7 +18,16 @@ public sealed record FindLocation(string File, int Index) : Message;
 /// <param name="FailedVersion">
 /// A chunk version whose primary has failed the client, or null.
 /// </param>
-public sealed record FindLeaseHolder(string File, int? Index = null, HeldChunk? FailedVersion = null) : Message;
+/// <param name="DeletedAt">The time from the master's <see cref="FileDeleted"/>, or null.</param>
+public sealed record FindLeaseHolder(
+    string File, int? Index = null, HeldChunk? FailedVersion = null, TimeSpan? DeletedAt = null) : Message;
+
+/// <summary>
+/// The file was deleted. The master creates a new one only for a request that repeats this time,
+/// because any other request may be a late one from before the deletion.
+/// </summary>
+/// <param name="At">The time of the latest deletion, on the master's clock.</param>
+public sealed record FileDeleted(TimeSpan At) : Message;
 
 /// <summary>The location of a chunk: the servers that have its newest version.</summary>
 /// <param name="Index">The chunk's index in its file, from 0.</param>
