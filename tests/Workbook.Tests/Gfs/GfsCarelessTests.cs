@@ -48,6 +48,14 @@ public sealed class GfsCarelessTests
         Assert.Equal("", gfs.Read(Log, 60_000, 10));
     }
 
+    [Theory, InlineData(4), InlineData(64)]
+    public void A_cluster_with_tiny_chunks_passes_the_final_check(int chunkSize)
+    {
+        var gfs = new GfsCluster(options: new() { ChunkSize = chunkSize });
+
+        Assert.Null(gfs.Play(_ => gfs.Write("/a", 0, "hello").Quiesce()).Message);
+    }
+
     [Fact]
     public void Options_that_cannot_work_are_refused_at_once()
     {

@@ -133,6 +133,9 @@ internal sealed class GfsWorkload(GfsCluster gfs)
     private async Task<string> AppendAndReadEveryReplica(GfsClient client, string path)
     {
         var refusal = await client.Append(path) as Refused;
+
+        // A tiny chunk has no room for a record's id and checksum, but one byte always fits.
+        if (refusal is { Error: GfsError.Never }) refusal = await client.Append(path, new byte[1]) as Refused;
         foreach (var server in gfs.Servers)
         {
             client.Nearest = server;
