@@ -31,6 +31,22 @@ public sealed class GfsCarelessTests
         Assert.Equal(["b"], gfs.RunFor(5.Seconds()).ReadRecords(Log, "c2"));
     }
 
+    [Theory, InlineData(-1), InlineData(-70_000), InlineData(1L << 47), InlineData(1L << 48)]
+    public void A_client_refuses_an_offset_that_no_file_has(long offset)
+    {
+        var gfs = new GfsCluster().Write(Log, 0, "a");
+
+        Assert.Throws<ArgumentException>(() => gfs.DoAndWait("c1", client => client.Write(Log, offset, "b")));
+        Assert.Throws<ArgumentException>(() => gfs.DoAndWait("c1", client => client.Read(Log, offset, 1)));
+        Assert.Throws<ArgumentException>(() => gfs.DoAndWait("c1", client => client.Read(Log, 0, -1)));
+        Assert.Equal("a", gfs.Quiesce().Read(Log, 0, 10));
+    }
+
+    [Fact]
+    public void A_reader_hears_that_a_path_lacks_its_slash() => Assert.Equal(
+        "There is no file log: begin its path with /.",
+        Assert.Throws<FileNotFoundException>(() => new GfsCluster().ReadRecords("log")).Message);
+
     [Fact]
     public void A_long_record_in_a_large_chunk_is_found()
     {

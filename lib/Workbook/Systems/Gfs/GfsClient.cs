@@ -84,6 +84,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// </summary>
     public Task<Message> Write(string file, long offset, byte[] bytes)
     {
+        CheckRange(offset, bytes.Length);
         var onOutcome = Observer?.BeginMutation(file, offset, bytes);
         return ReportOutcome(onOutcome, WriteParts(file, offset, bytes));
     }
@@ -106,6 +107,16 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         return new Written(offset);
     }
 
+    private void CheckRange(long offset, int length)
+    {
+        if (length < 0) throw new ArgumentException($"The length is {length}: give 0 or more.");
+
+        // A chunk's index is an int.
+        var maxOffset = (long)int.MaxValue * options.ChunkSize - length;
+        if (offset < 0 || offset > maxOffset)
+            throw new ArgumentException($"The offset is {offset}: give one from 0 to {maxOffset}.");
+    }
+
     private (int ChunkIndex, int OffsetInChunk) SplitOffset(long offsetInFile) =>
         ((int)(offsetInFile / options.ChunkSize), (int)(offsetInFile % options.ChunkSize));
 
@@ -124,6 +135,8 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// <summary>Reads a part of a file, as far as the file goes: <see cref="ChunkData"/>.</summary>
     public Task<Message> Read(string file, long offset, int length)
     {
+        CheckRange(offset, length);
+
         // A cached location may lead to a stale replica. GFS allows that, so the observer does not
         // judge such a read.
         var hasCachedLocations = _locationCache.Keys.Any(chunk => chunk.File == file);

@@ -252,7 +252,11 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
     private static bool IsValidPath(string file) =>
         file.StartsWith('/') && !file.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter));
 
-    private static Refused RefuseMissingFile(string file) => new(GfsError.NoSuchFile, $"There is no file {file}.");
+    private static Refused RefuseMissingFile(string file)
+    {
+        var advice = file.StartsWith('/') ? "" : ": begin its path with /";
+        return new(GfsError.NoSuchFile, $"There is no file {file}{advice}.");
+    }
 
     private static Refused RefuseExistingFile(string file) =>
         new(GfsError.NoSuchFile, $"There is a file {file} already.");
