@@ -152,14 +152,31 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Writes a configuration of several znodes without waiting for replies. It deletes
-    /// <c>ready</c> first, and creates it again last (§2.3). Only one client may publish at a time.
+    /// Writes a configuration of several znodes, or nothing if a part is missing or too long. Only
+    /// one client may publish at a time.
     /// </summary>
     /// <param name="client">The client that writes.</param>
     /// <param name="root">The parent of the parts and of <c>ready</c>.</param>
     /// <param name="parts">The name and the new data of each part. Its znode must exist.</param>
     /// <returns>Whether all parts and <c>ready</c> were written.</returns>
     public static async Task<bool> Publish(
+        this ZooKeeperClient client, string root, IEnumerable<(string Name, string Data)> parts)
+    {
+        // A pipeline goes on after a failed write, so "ready" would announce half a configuration.
+        foreach (var (name, data) in parts)
+        {
+            if (data.Length > RequestProcessor.MaxDataLength) return false;
+            if (!await HasZnode(client, $"{root}/{name}")) return false;
+        }
+
+        return await client.WriteConfiguration(root, parts);
+    }
+
+    /// <summary>
+    /// Writes the parts without waiting for replies. It deletes <c>ready</c> first, and creates it
+    /// again last (§2.3).
+    /// </summary>
+    internal static async Task<bool> WriteConfiguration(
         this ZooKeeperClient client, string root, IEnumerable<(string Name, string Data)> parts)
     {
         while (true)

@@ -10,7 +10,8 @@ internal static class RequestProcessor
     /// <summary>In a request, this version matches every version of a znode.</summary>
     public const int AnyVersion = -1;
 
-    private const int MaxDataLength = 1 << 20;
+    /// <summary>A znode holds at most 1 MB.</summary>
+    public const int MaxDataLength = 1 << 20;
 
     /// <summary>
     /// Computes the transaction that a request causes on this tree. The tree is not changed.

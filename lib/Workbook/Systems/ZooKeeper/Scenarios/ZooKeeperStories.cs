@@ -77,7 +77,7 @@ public static class ZooKeeperStories
             };
             cluster.Run.Network.Hold(
                 held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
-            cluster.Do("c1", session => session.Publish(root: "", [("f1", "new"), ("f2", "new")]))
+            cluster.Do("c1", session => session.WriteConfiguration(root: "", [("f1", "new"), ("f2", "new")]))
                 .Do("c2", session => KeepReadingConfiguration(session, cluster))
                 .RunFor(100.Milliseconds());
             cluster.Run.Network.ReleaseAll();
@@ -97,7 +97,7 @@ public static class ZooKeeperStories
             HideReplication(cluster.DrawFromNow("s1", "s3", "c2"))
                 .SetTitle("The configuration changes while c2 reads it")
                 .Explain(record => explainCommit(record) ?? ExplainReadWithPath(cluster, record));
-            cluster.Do("c1", session => session.Publish(root: "", [("f1", "new"), ("f2", "new")]))
+            cluster.Do("c1", session => session.WriteConfiguration(root: "", [("f1", "new"), ("f2", "new")]))
                 .RunFor(5.Milliseconds())
                 .Do("c2", session => KeepReadingConfiguration(session, cluster))
                 .RunFor(60.Milliseconds());
