@@ -202,6 +202,22 @@ public sealed class ZooKeeperTests
             StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("n"), InlineData("/n/"), InlineData("//n"), InlineData(""), InlineData(null)]
+    public void A_client_refuses_a_bad_path_and_goes_on(string? path)
+    {
+        var zk = new ZooKeeperCluster().Create("/n", "0");
+        Func<ZooKeeperClient, Task>[] scripts =
+        [
+            client => client.Create(path!), client => client.Delete(path!), client => client.SetData(path!, "1"),
+            client => client.Exists(path!), client => client.GetChildren(path!), client => client.Sync(path!),
+            client => client.Lock("n"),
+        ];
+
+        Assert.Contains("such as /a/b", Assert.Throws<ArgumentException>(() => zk.GetData(path!)).Message);
+        Assert.All(scripts, script => Assert.Throws<ArgumentException>(() => zk.DoAndWait("c1", script)));
+        Assert.Equal("2", zk.SetData("/n", "2").Quiesce().GetData("/n"));
+    }
+
     [Fact]
     public void Nobody_waits_at_a_lock_that_is_not_there()
     {

@@ -356,7 +356,7 @@ public static class Recipes
         var marker = isMarked ? CreateMarker(client) : "";
         var createReply =
             await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
-        if (createReply.Error is ErrorCode.BadArguments or ErrorCode.NoChildrenForEphemerals) return null;
+        if (createReply.Error == ErrorCode.NoChildrenForEphemerals) return null;
         var ownName = createReply.Path?[(root.Length + 1)..];
 
         // Without a name, the create may still have succeeded, with only its reply lost. The
@@ -400,8 +400,6 @@ public static class Recipes
         var watch = new Watch();
         var reply = await Retry(() => client.Exists(path, watch));
         if (reply.Error != ErrorCode.NoNode) return reply.IsOk;
-
-        if (!path.StartsWith('/')) return false;
 
         var parent = path[..path.LastIndexOf('/')];
         return await HasZnode(client, parent) && await WaitForChange(watch);

@@ -189,12 +189,23 @@ public sealed class ZooKeeperClient(
 
     private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch = null)
     {
+        CheckPath(request);
         var pending = new OpenRequest(request, watch, new());
         Observer?.OnRequest(this, request);
         if (State == SessionState.Expired) FailRequest(pending, ErrorCode.SessionExpired);
         else if (State == SessionState.Connected) SendRequest(pending);
         else _unsentRequests.Enqueue(pending);
         return pending.Reply.Task;
+    }
+
+    private static void CheckPath(Request request)
+    {
+        var path = request is Sync sync ? sync.Path : PathOf(request);
+
+        // A sequential path may end in a slash, because a number follows.
+        var suffix = request is Create create && create.Flags.HasFlag(CreateFlags.Sequential) ? "0" : "";
+        if (!RequestProcessor.IsPath(path + suffix))
+            throw new ArgumentException($"“{path}” is not a path: give one such as /a/b.");
     }
 
     private void SendRequest(OpenRequest pending)

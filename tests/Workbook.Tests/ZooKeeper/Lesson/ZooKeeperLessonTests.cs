@@ -81,8 +81,8 @@ public sealed class ZooKeeperLessonTests
     }
 
     [Fact]
-    public void A_rendezvous_at_a_path_without_a_slash_finds_nothing() =>
-        new ZooKeeperCluster().DoAndWait("c1", async client => Assert.Null(await client.Rendezvous("address")));
+    public void A_rendezvous_at_a_path_without_a_slash_is_refused() => Assert.Throws<ArgumentException>(
+        () => new ZooKeeperCluster().DoAndWait("c1", client => client.Rendezvous("address")));
 
     private static ScenarioRun CutOffCoordinator(TimeSpan outage, bool isFenced)
     {

@@ -97,7 +97,6 @@ public static class RecipeScenarios
             ExpectError(ErrorCode.NodeExists, client => client.Create("/queue"));
             ExpectError(ErrorCode.NoNode, client => client.Create("/missing/child"));
             ExpectError(ErrorCode.NoNode, client => client.GetChildren("/missing"));
-            ExpectError(ErrorCode.BadArguments, client => client.Create("/queue/"));
             ExpectError(ErrorCode.NoChildrenForEphemerals, client => client.Create("/e/child"));
             ExpectError(ErrorCode.BadVersion, client => client.SetData("/address", "there", version: 0));
             ExpectError(ErrorCode.BadVersion, client => client.Delete("/e", version: 1));
