@@ -15,16 +15,22 @@ internal sealed class BlockPacking
     private readonly Dictionary<PooledTransaction, int> _versionByTransaction = [];
     private readonly PriorityQueue<QueueEntry, (double NegatedFeeRate, int Order)> _queue = new();
     private int _weightLeft;
-    private long _signatureChecksLeft = BitcoinBlock.MaxSignatureChecks;
+    private long _signatureChecksLeft;
 
-    private BlockPacking(int weight) => _weightLeft = weight;
+    private BlockPacking(int weight, long signatureChecks)
+    {
+        _weightLeft = weight;
+        _signatureChecksLeft = signatureChecks;
+    }
 
     /// <summary>The transactions to take, each after its parents.</summary>
     /// <param name="pool">The waiting transactions.</param>
     /// <param name="weight">Their maximum total weight.</param>
-    public static IReadOnlyList<PooledTransaction> ChooseTransactions(IReadOnlyList<PooledTransaction> pool, int weight)
+    /// <param name="signatureChecks">Their maximum total cost of signature checks.</param>
+    public static IReadOnlyList<PooledTransaction> ChooseTransactions(
+        IReadOnlyList<PooledTransaction> pool, int weight, long signatureChecks)
     {
-        var packing = new BlockPacking(weight);
+        var packing = new BlockPacking(weight, signatureChecks);
         foreach (var transaction in pool) packing.Enqueue(transaction);
         packing.FillBlock();
         return packing._chosenInOrder;

@@ -84,7 +84,9 @@ public sealed class MemoryPool
     {
         var emptyTemplate = _chain.Tree.CreateTemplate(_chain.Tip, reward, now, tag);
         var freeWeight = _chain.Rules.TemplateWeight - emptyTemplate.ReservedWeight;
-        var chosenEntries = BlockPacking.ChooseTransactions(Transactions, freeWeight);
+        var coinbaseChecks = SignatureCheckCost.Of(emptyTemplate.BuildCoinbase(extraNonce: 0));
+        var freeChecks = BitcoinBlock.MaxSignatureChecks - coinbaseChecks;
+        var chosenEntries = BlockPacking.ChooseTransactions(Transactions, freeWeight, freeChecks);
         return emptyTemplate with
         {
             Transactions = [.. chosenEntries.Select(entry => entry.Transaction)],
