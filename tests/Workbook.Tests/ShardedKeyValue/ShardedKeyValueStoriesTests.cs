@@ -34,6 +34,26 @@ public sealed class ShardedKeyValueStoriesTests
     }
 
     [Fact]
+    public void A_script_cannot_name_a_shard_or_add_a_group_that_does_not_exist()
+    {
+        Group[] wrongGroups = [new(9, []), new(9, ["q"]), new(0, ["2a"]), new(2, ["1a"])];
+        var store = new ShardedKeyValueCluster(replicas: 1).Join(1).Put("x", "1");
+        var admin = store.Run.Process<Administrator>("admin");
+        var driven = new DrivenCluster(replicas: 1);
+
+        Assert.Throws<ArgumentException>(() => { _ = admin.Move(10, 1); });
+        Assert.Throws<ArgumentException>(() => driven.RunMover("m1", mover => mover.Move(-1, 1)));
+        foreach (var group in wrongGroups)
+        {
+            Assert.Throws<ArgumentException>(() => { _ = admin.Join(group); });
+            Assert.Throws<ArgumentException>(() => driven.RunMover("m1", mover => mover.Join(group)));
+        }
+
+        Assert.Equal("1", store.Join(2).Quiesce().Get("x"));
+        driven.RunMover("m1", mover => mover.Move(0, 2)).Quiesce();
+    }
+
+    [Fact]
     public void Unknown_groups_and_shards_are_refused()
     {
         var store = new ShardedKeyValueCluster(groups: 2, replicas: 1);

@@ -29,8 +29,11 @@ public sealed class Administrator : GroupClient<Administrator>
 
     /// <summary>Adds these groups, and gives them their share of the shards.</summary>
     /// <returns>The latest configuration, once the change is made.</returns>
-    public Task<Configuration> Join(params IReadOnlyList<Group> groups) =>
-        AskController(new Join(UniqueName, TakeNextSequence(), groups));
+    public Task<Configuration> Join(params IReadOnlyList<Group> groups)
+    {
+        Group.CheckExist(groups, Groups);
+        return AskController(new Join(UniqueName, TakeNextSequence(), groups));
+    }
 
     /// <summary>Removes these groups, and gives their shards to the others.</summary>
     /// <returns>The latest configuration, once the change is made.</returns>
@@ -40,7 +43,7 @@ public sealed class Administrator : GroupClient<Administrator>
     /// <summary>Assigns a shard to a group, until the next Join or Leave.</summary>
     /// <returns>The latest configuration, once the change is made.</returns>
     public Task<Configuration> Move(int shard, GroupId group) =>
-        AskController(new Move(UniqueName, TakeNextSequence(), shard, group));
+        AskController(new Move(UniqueName, TakeNextSequence(), Configuration.CheckShard(shard), group));
 
     /// <summary>The configuration of that number. The default, -1, asks for the latest.</summary>
     public Task<Configuration> Query(long num = -1) => AskController(new Query(num));

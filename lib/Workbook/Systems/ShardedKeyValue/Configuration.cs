@@ -25,6 +25,20 @@ public sealed record Group(GroupId Id, IReadOnlyList<NodeId> Servers)
 {
     /// <summary><c>group 2 (2a 2b 2c)</c></summary>
     public override string ToString() => $"group {Id} ({string.Join(" ", Servers)})";
+
+    /// <summary>
+    /// Refuses a group that does not exist, because its shards would be lost. Without a list of the
+    /// existing groups, it accepts all.
+    /// </summary>
+    internal static void CheckExist(IReadOnlyList<Group> groups, IReadOnlyList<Group>? existing)
+    {
+        if (existing is null or []) return;
+        foreach (var group in groups)
+        {
+            if (!existing.Any(known => known.Id == group?.Id && known.Servers.SequenceEqual(group.Servers)))
+                throw new ArgumentException($"There is no {group}: pick one from the cluster's Groups.");
+        }
+    }
 }
 
 /// <summary>An assignment of shards to groups, valid from one change to the next.</summary>
@@ -44,6 +58,10 @@ public sealed record Configuration(long Num, IReadOnlyList<GroupId> Shards, IRea
     /// <c>a</c> in 7.
     /// </summary>
     public static int ShardOf(string key) => key.Length == 0 ? 0 : key[0] % ShardCount;
+
+    internal static int CheckShard(int shard) => shard is >= 0 and < ShardCount
+        ? shard
+        : throw new ArgumentException($"There is no shard {shard}; there are 0 to {ShardCount - 1}.");
 
     /// <summary>The servers of a group; none if the group is not in this configuration.</summary>
     public IReadOnlyList<NodeId> ServersOf(GroupId group) =>

@@ -19,6 +19,9 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     private readonly DrivenRules _rules = rules ?? DrivenRules.All;
     private bool _isChanging;
 
+    /// <summary>The groups that it may add; null for any.</summary>
+    internal IReadOnlyList<Group>? ExistingGroups { get; init; }
+
     /// <summary>A mover that boots again finishes what it may have begun.</summary>
     protected override void Start()
     {
@@ -30,8 +33,11 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     /// Whether the change was made. It fails if another mover came first or took over, if this
     /// mover is busy with another change, or if a shard would have no owner.
     /// </returns>
-    public Task<bool> Join(params IReadOnlyList<Group> groups) =>
-        ChangeConfigTo(new Join(Self.Name, NoSequence, groups));
+    public Task<bool> Join(params IReadOnlyList<Group> groups)
+    {
+        Group.CheckExist(groups, ExistingGroups);
+        return ChangeConfigTo(new Join(Self.Name, NoSequence, groups));
+    }
 
     /// <summary>Removes these groups, and gives their shards to the others.</summary>
     /// <inheritdoc cref="Join"/>
@@ -41,7 +47,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     /// <summary>Moves a shard to the given group.</summary>
     /// <inheritdoc cref="Join"/>
     public Task<bool> Move(int shard, GroupId group) =>
-        ChangeConfigTo(new Move(Self.Name, NoSequence, shard, group));
+        ChangeConfigTo(new Move(Self.Name, NoSequence, Configuration.CheckShard(shard), group));
 
     /// <summary>Finishes a change begun by a mover that may have died.</summary>
     /// <returns>
