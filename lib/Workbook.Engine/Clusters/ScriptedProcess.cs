@@ -1,3 +1,4 @@
+using System.Text;
 using Workbook.Sim;
 
 namespace Workbook.Clusters;
@@ -45,6 +46,20 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
 
     /// <summary>Waits for the given time, for use in scripts.</summary>
     public new Task Sleep(TimeSpan length) => base.Sleep(length);
+
+    /// <summary>
+    /// Refuses a key or a value that would end a server, or would come back changed from a disk.
+    /// </summary>
+    /// <exception cref="ArgumentException">The text is null, or has half a character.</exception>
+    protected internal static string CheckText(string? text)
+    {
+        if (text is null) throw new ArgumentException("A key or a value can't be null: give a text.");
+
+        var afterRoundTrip = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
+        if (afterRoundTrip != text)
+            throw new ArgumentException("A key or a value has half of a character, such as an emoji: give all of it.");
+        return text;
+    }
 
     /// <summary>
     /// Ignores messages. A client that only calls gets its replies from <c>Call</c>.

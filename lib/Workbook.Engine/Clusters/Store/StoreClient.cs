@@ -77,22 +77,40 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     /// <summary>
     /// Reads a key: <see cref="Err.Ok"/> with the value, or <see cref="Err.NoKey"/>.
     /// </summary>
-    public Task<KeyValueReply> Get(string key) => QueueRequest(sequence => new Get(ClientId, sequence, key), "get");
+    public Task<KeyValueReply> Get(string key)
+    {
+        CheckText(key);
+        return QueueRequest(sequence => new Get(ClientId, sequence, key), "get");
+    }
 
     /// <summary>Puts a value under a key.</summary>
-    public Task<KeyValueReply> Put(string key, string value) =>
-        QueueRequest(sequence => new Put(ClientId, sequence, key, value), "put", value);
+    public Task<KeyValueReply> Put(string key, string value)
+    {
+        CheckText(key);
+        CheckText(value);
+        return QueueRequest(sequence => new Put(ClientId, sequence, key, value), "put", value);
+    }
 
     /// <summary>Appends to a key's value.</summary>
-    public Task<KeyValueReply> Append(string key, string value) =>
-        QueueRequest(sequence => new Append(ClientId, sequence, key, value), "append", value);
+    public Task<KeyValueReply> Append(string key, string value)
+    {
+        CheckText(key);
+        CheckText(value);
+        return QueueRequest(sequence => new Append(ClientId, sequence, key, value), "append", value);
+    }
 
     /// <summary>
     /// Sets a key's value if it currently holds the expected value. The reply's value is
     /// <c>true</c> or <c>false</c>.
     /// </summary>
-    public Task<KeyValueReply> CompareAndSet(string key, string expected, string value) =>
-        QueueRequest(sequence => new CompareAndSet(ClientId, sequence, key, expected, value), "cas", value, expected);
+    public Task<KeyValueReply> CompareAndSet(string key, string expected, string value)
+    {
+        CheckText(key);
+        CheckText(expected);
+        CheckText(value);
+        return QueueRequest(
+            sequence => new CompareAndSet(ClientId, sequence, key, expected, value), "cas", value, expected);
+    }
 
     /// <summary>
     /// Makes one attempt, by asking the server that this client thinks should answer. Returns null

@@ -69,7 +69,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// </summary>
     public Task Put(string key, string value) => RunInTurn(async () =>
     {
-        var recordVersion = _history.BeginPut(UniqueName, key, value);
+        var recordVersion = _history.BeginPut(UniqueName, CheckText(key), CheckText(value));
         _putCount++;
         var dependencies = _dependenciesByKey.Select(seen => new Dependency(seen.Key, seen.Value)).ToList();
         var request = new PutAfter(key, value, [.. _nearest], dependencies, UniqueName, _putCount);

@@ -17,7 +17,7 @@ public sealed class CraqClient(NodeId master, Configuration initialChain, CraqRu
     /// </summary>
     /// <returns>Null when no answer came in time.</returns>
     public Task<KeyValueReply?> WeakGet(string key, NodeId server, Consistency consistency, TimeSpan atMost) =>
-        Call<KeyValueReply>(server, new WeakGet(key, consistency), atMost);
+        Call<KeyValueReply>(server, new WeakGet(CheckText(key), consistency), atMost);
 
     /// <inheritdoc/>
     protected override NodeId PickServer(KeyValueRequest request)

@@ -121,7 +121,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
 
     private async Task<Siblings?> ReadKey(string key, bool isSingleTry)
     {
-        var reply = await SendRequest(new ClientGet(key), isSingleTry);
+        var reply = await SendRequest(new ClientGet(CheckText(key)), isSingleTry);
         if (reply is not Versions found) return null;
 
         _report(new KeyRead(Self, key, found.Siblings));
@@ -132,7 +132,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     private async Task<bool> WriteKey(
         string key, string value, Siblings seen, string putName, CartChange? change = null, bool isSingleTry = false)
     {
-        var put = new ClientPut(key, value, seen.Context, putName);
+        var put = new ClientPut(CheckText(key), CheckText(value), seen.Context, putName);
         _report(new PutBegun(Self, put, seen, change));
         var reply = await SendRequest(put, isSingleTry);
         if (reply is not Written { Version: var version }) return false;

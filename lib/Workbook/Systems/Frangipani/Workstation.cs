@@ -191,6 +191,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <summary>Writes a file for a caller that records the write itself.</summary>
     internal async Task<bool> WriteFile(int directory, string name, string text)
     {
+        CheckText(text);
         if (await OpenFile(directory, name, LockMode.Write) is not { } inode) return false;
 
         // File contents are not logged. A program that needs them on the disk calls Sync.

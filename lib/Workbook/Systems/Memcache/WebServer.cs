@@ -82,6 +82,8 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     /// </summary>
     public async Task Write(string key, string value)
     {
+        CheckText(key);
+        CheckText(value);
         OpenRequests++;
         var reportCommit = Observer.BeginWrite(key, value);
         var hasMarker = _backends.Database != _backends.Master && _rules.RemoteMarkers;

@@ -94,7 +94,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     /// <summary>Writes a file that belongs to the user, or to one of the user's groups.</summary>
     /// <exception cref="ArgumentException">The file belongs to somebody else.</exception>
-    public Task Write(string path, string text) => EnqueueOperation(path, text);
+    public Task Write(string path, string text) => EnqueueOperation(path, CheckText(text));
 
     /// <inheritdoc/>
     protected override void Start()

@@ -95,7 +95,7 @@ public sealed class ZooKeeperClient(
 
     /// <summary>Creates a znode; the reply has its path.</summary>
     public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
-        SubmitRequest(new Create(TakeNextXid(), path, data, flags));
+        SubmitRequest(new Create(TakeNextXid(), path, CheckText(data), flags));
 
     /// <summary>Deletes a znode if it has the given version; −1 matches any version.</summary>
     public Task<ZooKeeperReply> Delete(string path, int version = -1) =>
@@ -103,7 +103,7 @@ public sealed class ZooKeeperClient(
 
     /// <summary>Sets what a znode holds if it has that version; −1 is any.</summary>
     public Task<ZooKeeperReply> SetData(string path, string data, int version = -1) =>
-        SubmitRequest(new SetData(TakeNextXid(), path, data, version));
+        SubmitRequest(new SetData(TakeNextXid(), path, CheckText(data), version));
 
     /// <summary>Asks whether a znode exists. The watch is set even if it does not.</summary>
     public Task<ZooKeeperReply> Exists(string path, Watch? watch = null) =>

@@ -1,0 +1,41 @@
+using Workbook.Bitcoin;
+using Workbook.Cops;
+using Workbook.Craq;
+using Workbook.Dynamo;
+using Workbook.Frangipani;
+using Workbook.KeyValue;
+using Workbook.Memcache;
+using Workbook.Raft;
+using Workbook.Rpc;
+using Workbook.Sim;
+using Workbook.Spanner;
+using Workbook.Sundr;
+using Workbook.ZooKeeper;
+
+namespace Workbook.Tests.Systems;
+
+/// <summary>A bad argument gets one sentence, and reaches no server.</summary>
+public sealed class BadArgumentTests
+{
+    [Fact]
+    public void A_client_sends_no_null_as_a_key_or_a_value() => AssertRefused(
+        "can't be null",
+        () => new KeyValueCluster(3).DoAndWait("c1", client => client.Get(null!)),
+        () => new KeyValueCluster(3).DoAndWait("c1", client => client.Put("x", null!)),
+        () => new KeyValueCluster(3).DoAndWait("c1", client => client.Append(null!, "1")),
+        () => new KeyValueCluster(3).DoAndWait("c1", client => client.CompareAndSet("x", null!, "1")),
+        () => new CraqCluster().TryGetAt(null!, "s1"),
+        () => new CopsCluster().Put("x", null!),
+        () => new DynamoCluster().DoAndWait("c1", client => client.Get(null!)),
+        () => new DynamoCluster().DoAndWait("c1", client => client.Put("x", null!)),
+        () => new FrangipaniCluster().Create("photos/a").Write("photos/a", null!),
+        () => new FrangipaniCluster().DoAndWait("ws1", station => station.Write(FrangipaniCluster.Photos, "a", null!)),
+        () => new MemcacheCluster().Write("k", null!),
+        () => new RaftCluster(3).Start(null!),
+        () => new SundrCluster().DoAndWait("A", user => user.Write("f", null!)),
+        () => new ZooKeeperCluster().Create("/a", null!),
+        () => new ZooKeeperCluster().Create("/a").SetData("/a", null!));
+
+    private static void AssertRefused(string words, params Action[] mistakes) =>
+        Assert.All(mistakes, mistake => Assert.Contains(words, Assert.Throws<ArgumentException>(mistake).Message));
+}
