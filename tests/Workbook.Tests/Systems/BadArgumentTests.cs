@@ -36,6 +36,17 @@ public sealed class BadArgumentTests
         () => new ZooKeeperCluster().Create("/a", null!),
         () => new ZooKeeperCluster().Create("/a").SetData("/a", null!));
 
+    [Fact]
+    public void A_negative_time_or_count_is_refused() => AssertRefused(
+        "0 or more",
+        () => new BitcoinCluster().RunUntilBlocks(-1),
+        () => new CraqCluster().TryGetAt("x", "s1", new Consistency(Versions: -1, Age: TimeSpan.Zero)),
+        () => new CraqCluster().TryGetAt("x", "s1", new Consistency(Versions: 0, Age: -1.Seconds())),
+        () => new MemcacheCluster().ReadSteadily("k", perSecond: 10, during: -1.Seconds()),
+        () => new RpcCluster().SlowRequests("c1", by: -1.Seconds(), during: 1.Seconds()),
+        () => new RpcCluster().SlowRequests("c1", by: 1.Seconds(), during: -1.Seconds()),
+        () => new SpannerCluster().RunUntilLeaders().ReadSnapshot(["x"], past: -1.Seconds()));
+
     private static void AssertRefused(string words, params Action[] mistakes) =>
         Assert.All(mistakes, mistake => Assert.Contains(words, Assert.Throws<ArgumentException>(mistake).Message));
 }

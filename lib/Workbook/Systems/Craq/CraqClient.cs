@@ -16,8 +16,12 @@ public sealed class CraqClient(NodeId master, Configuration initialChain, CraqRu
     /// because it need not be linearizable.
     /// </summary>
     /// <returns>Null when no answer came in time.</returns>
-    public Task<KeyValueReply?> WeakGet(string key, NodeId server, Consistency consistency, TimeSpan atMost) =>
-        Call<KeyValueReply>(server, new WeakGet(CheckText(key), consistency), atMost);
+    public Task<KeyValueReply?> WeakGet(string key, NodeId server, Consistency consistency, TimeSpan atMost)
+    {
+        if (consistency.Versions < 0 || consistency.Age < TimeSpan.Zero)
+            throw new ArgumentException("No version meets a negative bound: give Versions and Age of 0 or more.");
+        return Call<KeyValueReply>(server, new WeakGet(CheckText(key), consistency), atMost);
+    }
 
     /// <inheritdoc/>
     protected override NodeId PickServer(KeyValueRequest request)

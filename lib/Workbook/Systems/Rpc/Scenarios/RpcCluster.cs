@@ -46,6 +46,8 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
     public RpcCluster SlowRequests(NodeId client, TimeSpan by, TimeSpan during)
     {
         if (!Clients.Contains(client)) throw new ArgumentException($"{client} is no client: give one such as c1.");
+        if (by < TimeSpan.Zero || during < TimeSpan.Zero)
+            throw new ArgumentException("A delay and its duration can't be negative: give 0 or more.");
         SlowOneWay(client, Server, by);
 
         // Delays add up, so the negative one makes the link fast again.
