@@ -47,6 +47,13 @@ public sealed class BadArgumentTests
         () => new RpcCluster().SlowRequests("c1", by: 1.Seconds(), during: -1.Seconds()),
         () => new SpannerCluster().RunUntilLeaders().ReadSnapshot(["x"], past: -1.Seconds()));
 
+    [Fact]
+    public void A_bad_path_is_not_reported_as_a_missing_file() => AssertRefused(
+        "is no file",
+        () => new FrangipaniCluster().Create("photos/a").Find("photos/a"),
+        () => new FrangipaniCluster().Create("photos/a b").Find("a b"),
+        () => new SundrCluster().Write("A", "f", "1").Read("B", "/A/f"));
+
     private static void AssertRefused(string words, params Action[] mistakes) =>
         Assert.All(mistakes, mistake => Assert.Contains(words, Assert.Throws<ArgumentException>(mistake).Message));
 }

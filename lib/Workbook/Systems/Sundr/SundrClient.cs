@@ -108,6 +108,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         var fullPath = ToFullPath(path);
         if (fullPath.Any(char.IsWhiteSpace) || fullPath.EndsWith('/'))
             return $"“{path}” is no file: write names without spaces, as A/login.c.";
+        if (path.StartsWith('/')) return $"“{path}” is no file: begin with its owner, as in A/login.c.";
         var owner = OwnerOf(fullPath);
         return isWrite && Config.FindPermissionError(Self.Name, owner) is not null
             ? $"{Self} may not write {fullPath}: it belongs to {owner}. "
