@@ -7,6 +7,13 @@ namespace Workbook.Tests.Check;
 public sealed class ScheduleTests
 {
     [Fact]
+    public void A_time_may_be_in_seconds_or_in_milliseconds()
+    {
+        Assert.Equal(Schedule.Parse("seed 1 until 0.5s").Until, Schedule.Parse("seed 1 until 500ms").Until);
+        Assert.Equal(FaultText.Read("20000ms crash s1"), FaultText.Read("20s crash s1"));
+    }
+
+    [Fact]
     public void A_loop_s_counter_is_a_seed()
     {
         Assert.Equal(Schedule.FromSeed(7), ToSchedule(7));
