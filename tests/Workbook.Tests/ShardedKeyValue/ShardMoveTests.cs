@@ -62,6 +62,16 @@ public sealed class ShardMoveTests
     }
 
     [Fact]
+    public void The_controller_survives_a_handmade_move_of_a_shard_that_does_not_exist()
+    {
+        var store = new ShardedKeyValueCluster(replicas: 1).Join(1).Put("x", "1");
+
+        store.Run.Call("admin", "s1", new Move("stranger", Sequence: 1, Shard: 10, Group: 1));
+
+        Assert.Equal("1", store.Join(2).Get("x"));
+    }
+
+    [Fact]
     public void A_group_that_boots_from_a_snapshot_still_refuses_an_old_order()
     {
         var store = new DrivenCluster(groups: 2);

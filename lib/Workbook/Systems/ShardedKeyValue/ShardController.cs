@@ -66,9 +66,10 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
             var last = _configurations[^1];
 
             // Nobody could fetch a shard from a group whose servers are not listed.
-            var isMoveToUnknownGroup = change is Move move && last.ServersOf(move.Group).Count == 0;
+            var isImpossibleMove = change is Move move
+                && (last.ServersOf(move.Group).Count == 0 || move.Shard is < 0 or >= Configuration.ShardCount);
             var tieBreaker = _rules.BreakTiesByNumber ? null : Random;
-            var next = isMoveToUnknownGroup ? last with { Num = last.Num + 1 } : ApplyChange(last, change, tieBreaker);
+            var next = isImpossibleMove ? last with { Num = last.Num + 1 } : ApplyChange(last, change, tieBreaker);
             _configurations.Add(next);
             if (_rules == ShardedKeyValueRules.All) Assert(_configurations[^1].Num == _configurations.Count - 1);
         }
