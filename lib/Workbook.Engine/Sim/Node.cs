@@ -68,6 +68,11 @@ public sealed class Node
 
     internal int BootCount => _bootCount;
 
+    /// <summary>
+    /// The time of its client's last answer, or the end of a script's long sleep.
+    /// </summary>
+    internal Instant ProgressTime { get; private set; }
+
     internal Rng Random { get; }
 
     internal SimulatedHost? Host { get; private set; }
@@ -128,6 +133,13 @@ public sealed class Node
         Disk.Crash();
     }
 
+    /// <param name="ahead">The time from now for which its client is known to be occupied.</param>
+    internal void MarkProgress(TimeSpan ahead = default)
+    {
+        _simulation.AnswerCount++;
+        if (_simulation.Now + ahead > ProgressTime) ProgressTime = _simulation.Now + ahead;
+    }
+
     internal void Pause() => _heldEvents = [];
 
     /// <summary>Keeps an event that came due during the pause.</summary>
@@ -145,6 +157,12 @@ public sealed class Node
 
     internal void Halt(NodeHalted reason)
     {
+        if (_simulation.OpenScripts.Nodes.Contains(Id))
+        {
+            var clause = $"{Id} has halted before it finished";
+            _simulation.Failures.Add(new(Id, FailureKind.GaveUp, clause, Start: default, _simulation.Now));
+        }
+
         Crash();
         HaltEvent = reason;
         _simulation.RecordFault(Id, reason);

@@ -14,6 +14,9 @@ internal sealed class OpenScripts
 
     public int Count => _scripts.Count;
 
+    /// <summary>The machines that run them, each once.</summary>
+    public IEnumerable<NodeId> Nodes => _scripts.Select(script => script.Node).Distinct();
+
     /// <summary>Whether one of them is not the library's, and so may be of any length.</summary>
     public bool HasUserCode => _scripts.Exists(script => script.IsUserCode);
 
@@ -32,7 +35,7 @@ internal sealed class OpenScripts
     {
         if (_scripts.Count == 0) return null;
 
-        var names = _scripts.Select(script => script.Node.Name).Distinct().ToList();
+        var names = Nodes.Select(node => node.Name).ToList();
         return names.Count == 1
             ? $"{names[0]} has not finished its script"
             : $"{string.Join(", ", names[..^1])} and {names[^1]} have not finished their scripts";

@@ -51,6 +51,9 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     public bool WaitsFor(NodeId callee) => _calls.WaitsFor(callee);
 
+    /// <inheritdoc cref="OpenCalls{TCall}.Find"/>
+    public PendingCall? FindCall(long number) => _calls.Find(number);
+
     public void End()
     {
         IsOver = true;
@@ -124,7 +127,6 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
         if (timeout < TimeSpan.MaxValue) Simulation.Plan(ToDueTime(timeout), call);
         Send(to, request, DeliveryKind.Request, call.NumberOnLink);
-        Simulation.AfterCall?.Invoke(this, call, request);
         return call.Task;
     }
 
@@ -255,8 +257,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     internal static TimeSpan RequireNonNegative(TimeSpan length) => length >= TimeSpan.Zero
         ? length
-        : throw new ArgumentOutOfRangeException(
-            nameof(length), length, "Time only goes forward; give a length of 0 or more.");
+        : throw new ArgumentOutOfRangeException(paramName: null, "Time only goes forward; give a length of 0 or more.");
 }
 
 /// <summary>

@@ -158,13 +158,17 @@ public sealed partial class Simulation
     internal void ReportViolation(Violation violation, Instant? deadline = null)
     {
         if (Failure is not null) return;
-        if (violation.Kind == PropertyKind.Liveness) violation = FindDamage() ?? violation;
+        if (violation.Kind == PropertyKind.Liveness) violation = FindDamage() ?? AddLastingDamage(violation);
         Failure = new SimulationException(Seed, deadline ?? Now, node: default, violation.ToString(), inner: null)
         {
             Run = this,
             Violation = violation,
         };
     }
+
+    private Violation AddLastingDamage(Violation violation) => DescribeLastingDamage() is { } damage
+        ? violation with { Message = $"{violation.Message} {damage}" }
+        : violation;
 
     private Violation? FindDamage() => _finalChecks.Select(check => check())
         .FirstOrDefault(violation => violation is { Kind: PropertyKind.Safety, IsInconclusive: false });

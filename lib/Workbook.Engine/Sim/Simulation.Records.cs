@@ -69,9 +69,6 @@ public sealed partial class Simulation
     /// <summary>Called before a process starts.</summary>
     internal Action<Process>? BeforeBoot { get; set; }
 
-    /// <summary>Called when a process has sent a request, and begins to wait.</summary>
-    internal Action<SimulatedHost, PendingCall, Message>? AfterCall { get; set; }
-
     /// <summary>Called when a call returns null because its reply has another type.</summary>
     internal Action<WrongReply>? OnWrongReply { get; set; }
 
@@ -141,6 +138,11 @@ public sealed partial class Simulation
         var record = new TraceRecord(Trace.Total, Now, kind, node, peer, delivery.MessageId, delivery.Message, text)
         {
             Event = traceEvent,
+            Role = delivery.Kind,
+            CallNumber = (int)delivery.CallNumber,
+            IsLateReply = kind == TraceKind.Delivered
+                && delivery.Kind == DeliveryKind.Reply
+                && delivery.To.Host?.FindCall(delivery.CallNumber) is null,
         };
         Trace.Add(record);
         FireWatches(record);

@@ -48,11 +48,13 @@ public sealed partial class Simulation
     {
         if (CodePlace.IsLibraryCode(step.Target?.GetType())) return step;
 
-        var isAsync = step.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false);
-        if (!isAsync) return step;
+        if (!IsAsync(step)) return step;
         throw new ArgumentException(
             "A run's script cannot be async: let time pass with RunFor, and await in a process (Spawn, Invoke).");
     }
+
+    internal static bool IsAsync(Delegate code) =>
+        code.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false);
 
     internal void ThrowIfFailed()
     {

@@ -17,7 +17,7 @@ public sealed class StuckCauseTests
     {
         var stuck = Play(() => new DeafAsker(), isLate);
 
-        Assert.Equal(cause, new WaitReport(stuck.Run, stuck.Log!).ListSentences()[0]);
+        Assert.Equal(cause, new WaitReport(stuck.Run).ListSentences()[0]);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class StuckCauseTests
             setUp(run);
             run.WaitFor("c1 gets an answer", () => false, 1.Seconds());
         });
-        return string.Join('\n', new WaitReport(stuck.Run, stuck.Log!).ListSentences());
+        return string.Join('\n', new WaitReport(stuck.Run).ListSentences());
     }
 
     private static ScenarioRun Play(Func<Asker> createAsker, bool isLate) =>

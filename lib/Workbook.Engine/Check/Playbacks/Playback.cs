@@ -119,7 +119,7 @@ public sealed class Playback
 
     /// <summary>Says who waits for what, once the run has been played.</summary>
     public IReadOnlyList<string> DescribeWaits() =>
-        [.. _log.DescribeWrongReplies(), .. new WaitReport(Run, _log).ListSentences()];
+        [.. _log.DescribeWrongReplies(), .. new WaitReport(Run).ListSentences()];
 
     /// <summary>The faults, delays and notes of the played run, each as a clause.</summary>
     public IEnumerable<(TraceRecord Record, string Clause)> DescribeEvents()

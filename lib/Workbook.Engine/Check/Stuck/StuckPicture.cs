@@ -33,7 +33,8 @@ internal static class StuckPicture
         List<TimeSpan> phaseStarts = [from, .. faultTimes, .. repairs, .. outageEnds];
 
         var arrows = all ? diagram.Arrows : DropRepeats(diagram.Arrows, phaseStarts, DescribeArrow);
-        arrows = CompleteExchanges(arrows, diagram.Arrows);
+        var culprits = diagram.Arrows.Where(arrow => arrow.Accent == Accent.Culprit);
+        arrows = CompleteExchanges([.. arrows, .. culprits], diagram.Arrows);
         var marks = all ? diagram.Marks : DropRepeats(diagram.Marks, phaseStarts, DescribeMark);
         var repeatCount = diagram.Arrows.Count - arrows.Count;
 
@@ -53,13 +54,24 @@ internal static class StuckPicture
         var picture = new SpaceTimeDiagram(diagram.Title, diagram.Nodes, arrows, diagram.StateSpans, marks)
         {
             Subtitle = diagram.Subtitle,
-            Callouts = diagram.Callouts,
+            Callouts = [.. diagram.Callouts.Where(IsDrawn)],
             Note = omissions.Count == 0 ? "" : $"The picture leaves out {Words.List(omissions)}.",
             HidesIdle = true,
             IsBroken = true,
             IsStepwise = true,
         };
         return picture.Between(from, to + TimeSpan.FromTicks(1));
+
+        bool IsDrawn(Callout callout) =>
+            arrows.Any(arrow => IsAtEndOf(arrow, callout))
+            || marks.Any(mark => mark.Node == callout.Node && mark.At == callout.At)
+            || diagram.StateSpans.Any(span => span.Nodes.Contains(callout.Node) && span.From == callout.At);
+    }
+
+    private static bool IsAtEndOf(Arrow arrow, Callout callout)
+    {
+        if (callout.At == arrow.Sent) return callout.Node == arrow.From;
+        return callout.At == arrow.Ended && (callout.Node == arrow.From || callout.Node == arrow.To);
     }
 
     /// <summary>
@@ -118,7 +130,8 @@ internal static class StuckPicture
 
     private static EventFacts DescribeArrow(Arrow arrow, int index)
     {
-        var messageType = arrow.Label.Split('(')[0];
+        // A label with another number, such as the next term, is of the same kind.
+        var messageType = string.Concat(arrow.Label.Split('(')[0].Where(letter => !char.IsDigit(letter)));
         return new(index, arrow.Sent, Kind: $"{arrow.From} {arrow.To} {messageType}", arrow.Label);
     }
 

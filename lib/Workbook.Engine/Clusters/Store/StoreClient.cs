@@ -184,10 +184,12 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
         if (reply.Err == Err.Maybe)
         {
             call?.GiveUp();
+            RecordFailure(FailureKind.GaveUp, $"has given up its {function} of {request.Key}");
             return reply;
         }
 
         Answered++;
+        RecordAnswer();
         RememberValue(request, reply);
         call?.Return(reply.Value);
         return reply;

@@ -65,6 +65,9 @@ internal sealed class Links(Node from)
     /// <summary>A direct-mapped cache, indexed by the last character of the name.</summary>
     private readonly Link?[] _cache = new Link?[CacheSize];
 
+    /// <summary>The links that have been looked up so far.</summary>
+    public IEnumerable<Link> Used => _linkByReceiver.Values;
+
     /// <summary>
     /// The link to a node. The lookup is fastest when the name is the same string object as last
     /// time, as it usually is.

@@ -28,6 +28,9 @@ internal sealed class OpenCalls<TCall> where TCall : class, IOpenCall
     /// <summary>A new attempt replaces the earlier ones, and accepts their replies.</summary>
     public void Add(long number, TCall call) => _callByNumber[number] = call;
 
+    /// <summary>The latest attempt of a request; null once no reply can count.</summary>
+    public TCall? Find(long number) => _callByNumber.GetValueOrDefault(number);
+
     public bool WaitsFor(NodeId callee) => _callByNumber.Values.Any(call => call.To == callee && !call.IsOver);
 
     /// <summary>Handles a timeout. A request that may be sent again stays open.</summary>

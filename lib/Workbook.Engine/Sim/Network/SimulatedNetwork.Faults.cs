@@ -9,6 +9,21 @@ public sealed partial class SimulatedNetwork
     /// </summary>
     public void SetDelay(NodeId from, NodeId to, Delay? delay) => GetLink(from, to).Delay = delay;
 
+    /// <summary>The typical delay of the slowest link between nodes that are up.</summary>
+    internal TimeSpan FindLongestDelay() =>
+        UsedLinks.Where(link => link.From.IsUp && link.To.IsUp)
+            .Select(EstimateDelay).Append(Options.Delay.Draw(new Rng(0))).Max();
+
+    /// <summary>The links that have carried a message, or have been changed.</summary>
+    internal IEnumerable<Link> UsedLinks => _simulation.Nodes.SelectMany(node => node.Links.Used);
+
+    /// <summary>The groups that the present partitions cut off from all other nodes.</summary>
+    internal IEnumerable<IEnumerable<NodeId>> PartitionedGroups =>
+        _partitions.Values.SelectMany(groupOfNode => groupOfNode.GroupBy(entry => entry.Value, entry => entry.Key));
+
+    /// <summary>The draw has a generator of its own, so it does not change the run.</summary>
+    private TimeSpan EstimateDelay(Link link) => DrawDelay(link, new Rng(0));
+
     /// <summary>
     /// Adds a delay to every message on one link, in one direction, on top of any delay added
     /// earlier.

@@ -89,6 +89,9 @@ public sealed partial class SimulatedNetwork
     /// <summary>The faults that now delay one type of message.</summary>
     internal List<LateMessagesFault> DelayFaults { get; } = [];
 
+    /// <summary>The reason in the trace when a message finds its receiver down.</summary>
+    internal static string DescribeDown(NodeId receiver) => $"{receiver} is down";
+
     /// <summary>Whether a message sent now from one node could reach the other.</summary>
     public bool Connects(NodeId from, NodeId to) => !GetLink(from, to).IsCut && !IsPartitioned(from, to);
 
@@ -221,7 +224,7 @@ public sealed partial class SimulatedNetwork
         return LossRate > 0 && link.FaultRandom.Chance(LossRate);
     }
 
-    private double LossRate => FindHighestRate(Options.Loss, _burstLossRates);
+    internal double LossRate => FindHighestRate(Options.Loss, _burstLossRates);
 
     private double DuplicationRate => FindHighestRate(Options.Duplication, _burstDuplicationRates);
 

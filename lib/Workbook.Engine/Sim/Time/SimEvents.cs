@@ -1,7 +1,7 @@
 namespace Workbook.Sim;
 
 /// <summary>The role of a message: a plain message, a request or a reply.</summary>
-internal enum DeliveryKind
+internal enum DeliveryKind : byte
 {
     Message,
     Request,
@@ -78,7 +78,7 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
         if (Lateness > TimeSpan.Zero) simulation.FaultMeter.Add(FaultEffect.Delay, Lateness);
         if (to.Host is not { } host)
         {
-            simulation.Network.Drop(this, $"{to.Id} is down");
+            simulation.Network.Drop(this, SimulatedNetwork.DescribeDown(to.Id));
             return;
         }
 

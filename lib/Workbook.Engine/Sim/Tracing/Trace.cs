@@ -1,7 +1,7 @@
 namespace Workbook.Sim;
 
 /// <summary>The kind of a trace record.</summary>
-public enum TraceKind
+public enum TraceKind : byte
 {
     /// <summary>A message left its sender.</summary>
     Sent,
@@ -47,6 +47,17 @@ public readonly record struct TraceRecord(
     /// has only a text.
     /// </summary>
     public TraceEvent? Event { get; init; }
+
+    // These three fit beside the kind, so they make a record no larger.
+
+    /// <summary>Whether the message is a request, a reply, or neither.</summary>
+    internal DeliveryKind Role { get; init; }
+
+    /// <summary>The caller's number for the call that the message belongs to; 0 for none.</summary>
+    internal int CallNumber { get; init; }
+
+    /// <summary>Whether a reply has arrived after its caller had stopped waiting.</summary>
+    internal bool IsLateReply { get; init; }
 
     /// <summary>One line for a reader: <c>0.001200s s2 → s1 Vote(term 3)</c>.</summary>
     public override string ToString() => Kind switch

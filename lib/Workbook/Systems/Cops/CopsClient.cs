@@ -127,7 +127,9 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
         await previousOperation;
         try
         {
-            return await operation();
+            var result = await operation();
+            RecordAnswer();
+            return result;
         }
         finally
         {

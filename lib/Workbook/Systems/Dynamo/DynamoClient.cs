@@ -153,8 +153,12 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
             var server = _servers[index % _servers.Count];
             var retryAt = Now + _timeout;
             var reply = await Call<Message>(server, request, _timeout, attempts);
+            var isAnswered = reply is not (null or Unavailable);
+            if (isAnswered) RecordAnswer();
+            else if (isSingleTry) RecordFailure(FailureKind.Aborted, $"has tried {server} once, in vain");
+
             if (isSingleTry) return reply;
-            if (reply is not (null or Unavailable))
+            if (isAnswered)
             {
                 ContactNode = server;
                 return reply;

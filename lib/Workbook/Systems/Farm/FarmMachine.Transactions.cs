@@ -62,6 +62,8 @@ public sealed partial class FarmMachine
         if (isCommitted) historyEntry.Commit();
         else historyEntry.Abort();
         Note(new OutcomeReported(name, isCommitted));
+        if (isCommitted) RecordAnswer();
+        else RecordFailure(FailureKind.Aborted, "has aborted its transaction");
         _runningCount--;
         return isCommitted;
 

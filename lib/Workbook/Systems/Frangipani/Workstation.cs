@@ -101,6 +101,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
 
         StopUsingLock(file);
         StopUsingLock(directory);
+        if (!isNew) RecordFailure(FailureKind.Aborted, $"has found that {name} is there already");
         return isNew;
     }
 
@@ -120,7 +121,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         }
 
         StopUsingLock(directory);
-        return exists;
+        return exists || RefuseMissingFile(name);
     }
 
     /// <summary>Moves a file to another directory.</summary>
@@ -141,7 +142,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
             var exists = source.Names!.TryGetValue(name, out var movedFile);
             if (exists) ChangeMetadata(WithEntry(source, name, file: null));
             StopUsingLock(from);
-            if (!exists) return false;
+            if (!exists) return RefuseMissingFile(name);
 
             Note(new FileTakenOut(name, from, to));
             HalfMovedFiles.Add(name);
@@ -162,7 +163,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         if (isFound) ChangeMetadata(WithEntry(_cache[from], name, file: null), WithEntry(_cache[to], name, file));
         StopUsingLock(first);
         StopUsingLock(second);
-        return isFound;
+        return isFound || RefuseMissingFile(name);
     }
 
     /// <summary>Reads a file.</summary>
@@ -192,7 +193,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     internal async Task<bool> WriteFile(int directory, string name, string text)
     {
         CheckText(text);
-        if (await OpenFile(directory, name, LockMode.Write) is not { } inode) return false;
+        if (await OpenFile(directory, name, LockMode.Write) is not { } inode) return RefuseMissingFile(name);
 
         // File contents are not logged. A program that needs them on the disk calls Sync.
         Assert(_isRuleOff || PeekBlock(inode.Number).Lock == LockMode.Write);
@@ -208,7 +209,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     public async Task Sync()
     {
         await SaveChanges();
-        if (IsLost) throw new IOException($"{Self} has lost its lease before all was saved.");
+        if (IsLost) throw GiveUp($"{Self} has lost its lease before all was saved.");
     }
 
     /// <summary>Counts how many of two directories have a name, at one moment.</summary>
@@ -375,6 +376,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
             else
             {
                 heldLock.UseCount++;
+                RecordAnswer();
                 if (_cache.TryGetValue(block, out var cachedBlock)) return cachedBlock;
 
                 var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(block), options.RetryAfter);
@@ -385,9 +387,22 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         }
     }
 
+    /// <returns>False, which is the operation's result.</returns>
+    private bool RefuseMissingFile(string name)
+    {
+        RecordFailure(FailureKind.Refused, $"finds no file “{name}”: name one that List shows");
+        return false;
+    }
+
     private void ThrowIfLost()
     {
-        if (!HasLease()) throw new IOException($"{Self} has lost its lease, and what it had not saved: restart it.");
+        if (!HasLease()) throw GiveUp($"{Self} has lost its lease, and what it had not saved: restart it.");
+    }
+
+    private IOException GiveUp(string message)
+    {
+        RecordFailure(FailureKind.GaveUp, "has given up, because its lease has ended");
+        return new IOException(message);
     }
 
     private async Task RequestLock(int block, LockMode mode)

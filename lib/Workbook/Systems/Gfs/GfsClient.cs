@@ -54,14 +54,14 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         var id = $"{UniqueName}.{_recordCount}";
         var record = new GfsRecord(id, text ?? id);
         var onOutcome = Observer?.BeginAppend(file, record);
-        return await ReportOutcome(onOutcome, Append(file, record.ToBytes()));
+        return await ReportOutcome($"append to {file}", onOutcome, Append(file, record.ToBytes()));
     }
 
     /// <summary>Appends bytes as they are, at least once and in one piece.</summary>
     public Task<Message> Append(string file, byte[] bytes)
     {
         var onOutcome = Observer?.BeginMutation(file, offset: null, bytes);
-        return ReportOutcome(onOutcome, AppendBytes(file, bytes));
+        return ReportOutcome($"append to {file}", onOutcome, AppendBytes(file, bytes));
     }
 
     private Task<Message> AppendBytes(string file, byte[] bytes)
@@ -86,7 +86,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     {
         CheckRange(offset, bytes.Length);
         var onOutcome = Observer?.BeginMutation(file, offset, bytes);
-        return ReportOutcome(onOutcome, WriteParts(file, offset, bytes));
+        return ReportOutcome($"write to {file}", onOutcome, WriteParts(file, offset, bytes));
     }
 
     private async Task<Message> WriteParts(string file, long offset, byte[] bytes)
@@ -141,7 +141,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         // judge such a read.
         var hasCachedLocations = _locationCache.Keys.Any(chunk => chunk.File == file);
         var onOutcome = hasCachedLocations ? null : Observer?.BeginRead(file, offset, length);
-        return ReportOutcome(onOutcome, ReadParts(file, offset, length));
+        return ReportOutcome($"read of {file}", onOutcome, ReadParts(file, offset, length));
     }
 
     private async Task<Message> ReadParts(string file, long offset, int length)
@@ -189,6 +189,7 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             var reply = await ReadChunk(file, index, offset: 0, options.ChunkSize);
             if (reply is Refused { Error: GfsError.EndOfFile }) break;
             if (reply is Refused { Error: GfsError.NoSuchFile }) onOutcome?.Invoke(records);
+            RecordOutcome($"read of {file}", reply);
             if (reply is not ChunkData data) return (null, (Refused)reply);
             foreach (var record in GfsRecord.FindAll(data.Bytes))
             {
@@ -211,14 +212,28 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         _orderCount++;
         order = order with { Id = new DataId(UniqueName, _orderCount) };
         var onOutcome = Observer?.BeginOrder(order);
-        return await ReportOutcome(onOutcome, AskMaster(order, options.MutationTimeout));
+        return await ReportOutcome("order", onOutcome, AskMaster(order, options.MutationTimeout));
     }
 
-    private static async Task<Message> ReportOutcome(Action<Message>? onOutcome, Task<Message> operation)
+    private async Task<Message> ReportOutcome(string name, Action<Message>? onOutcome, Task<Message> operation)
     {
         var reply = await operation;
         onOutcome?.Invoke(reply);
+        RecordOutcome(name, reply);
         return reply;
+    }
+
+    private void RecordOutcome(string operation, Message reply)
+    {
+        if (reply is not Refused refusal)
+        {
+            RecordAnswer();
+            return;
+        }
+
+        var reason = refusal.Why.TrimEnd('.');
+        if (IsFinalReply(reply)) RecordFailure(FailureKind.Refused, $"can't do its {operation}. {reason}");
+        else RecordFailure(FailureKind.GaveUp, $"has given up its {operation}. {reason}");
     }
 
     /// <summary>

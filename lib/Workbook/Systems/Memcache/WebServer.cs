@@ -68,11 +68,13 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     /// <summary>Reads a key.</summary>
     public async Task<string> Read(string key)
     {
+        CheckText(key);
         OpenRequests++;
         var endRead = Observer.BeginRead(key);
         var row = await FetchRow(key);
         OpenRequests--;
         endRead(row);
+        RecordAnswer();
         return row.Value;
     }
 
@@ -101,6 +103,7 @@ public sealed class WebServer : ScriptedProcess<WebServer>
         if (_rules.WriteBeforeDelete) hasCacheAnswered &= await TryInvalidate(key);
         if (!_rules.DeleteRatherThanSet) await TryCallCache(new Replace(key, row));
         if (hasCacheAnswered) Observer.OnWritten(key, row);
+        RecordAnswer();
         OpenRequests--;
     }
 

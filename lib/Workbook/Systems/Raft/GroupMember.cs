@@ -72,6 +72,17 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
 
         return null;
     }
+
+    /// <summary>Tells the run how a transaction has ended, after its last attempt.</summary>
+    /// <param name="isCommitted">Null if the outcome is unknown.</param>
+    private protected void RecordTransaction(bool? isCommitted, int attempts, string? name = null)
+    {
+        var subject = name is null ? "its transaction" : $"“{name}”";
+        if (isCommitted is null) RecordFailure(FailureKind.GaveUp, $"does not know whether {subject} has committed");
+        else if (isCommitted.Value) RecordAnswer();
+        else if (attempts == 1) RecordFailure(FailureKind.Aborted, $"has aborted {subject}");
+        else RecordFailure(FailureKind.GaveUp, $"has given up {subject} after {attempts} attempts");
+    }
 }
 
 /// <summary>

@@ -82,16 +82,6 @@ public sealed record RaftOptions
     internal static string SlowNetworkAdvice =>
         "On a slow network, raise ElectionTimeoutMin and ElectionTimeoutMax in RaftOptions to 3 and 6 round trips.";
 
-    /// <summary>The time after which a cluster's methods stop waiting for the group.</summary>
-    internal TimeSpan LongestWait
-    {
-        get
-        {
-            var thirtyTimeouts = 30 * ElectionTimeoutMin;
-            return thirtyTimeouts > 10.Seconds() ? thirtyTimeouts : 10.Seconds();
-        }
-    }
-
     internal RaftOptions Validate()
     {
         if (ElectionTimeoutMin <= TimeSpan.Zero || ElectionTimeoutMax < ElectionTimeoutMin)

@@ -63,6 +63,7 @@ public sealed class Administrator : GroupClient<Administrator>
 
         var answer = await Ask<Configuration>(ShardController.Name, request);
         completion.SetResult();
+        if (answer is not null) RecordAnswer();
         return answer ?? throw new TimeoutException($"The controller has not answered {request} for an hour.");
     }
 }

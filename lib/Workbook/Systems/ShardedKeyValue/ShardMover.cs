@@ -73,22 +73,34 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     /// </summary>
     private async Task<bool> ChangeConfigTo(Change change)
     {
-        if (_isChanging) return false;
+        if (_isChanging) return RecordOutcome(isMade: false);
         _isChanging = true;
         var isMade = await TryMakeChange(change);
         _isChanging = false;
         return isMade;
     }
 
+    private bool RecordOutcome(bool isMade)
+    {
+        if (isMade) RecordAnswer();
+        else RecordFailure(FailureKind.Aborted, "has not made its change, because another one came first");
+        return isMade;
+    }
+
     private async Task<bool> TryMakeChange(Change change)
     {
-        if (await FinishPendingChange() is not { } current) return false;
+        if (await FinishPendingChange() is not { } current) return RecordOutcome(isMade: false);
         var next = ShardController.ApplyChange(current, change);
         var hasUnownedShard = next.Shards.Any(owner => next.ServersOf(owner).Count == 0);
-        if (hasUnownedShard) return false;
+        if (hasUnownedShard)
+        {
+            RecordFailure(FailureKind.Refused, "has refused the change: leave each shard with a group that has joined");
+            return false;
+        }
 
-        if (_rules.StoreNextFirst && !await TryPost(ConfigurationStore.NextKey, current, next)) return false;
-        return await TryMoveShards(current, next);
+        if (_rules.StoreNextFirst && !await TryPost(ConfigurationStore.NextKey, current, next))
+            return RecordOutcome(isMade: false);
+        return RecordOutcome(await TryMoveShards(current, next));
     }
 
     /// <summary>

@@ -120,6 +120,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
                 outcome = await RunOnce(new Ticket(TakeNextName(), firstAttemptAt), code);
             }
 
+            RecordTransaction(outcome, MaxAttempts);
             return outcome;
         }
         finally
@@ -169,6 +170,9 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         var hasAllValues = keys.All(values.ContainsKey);
         if (hasAllValues) historyEntry?.Commit();
         else historyEntry?.GiveUp();
+
+        if (hasAllValues) RecordAnswer();
+        else RecordFailure(FailureKind.GaveUp, "has given up its read");
 
         return hasAllValues ? [.. keys.Select(key => values[key].Number)] : null;
     }

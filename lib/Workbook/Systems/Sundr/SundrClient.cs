@@ -177,6 +177,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
         {
             var result = await RunOperation(fullPath, OwnerOf(fullPath), text);
             call.Return(result);
+            RecordAnswer();
             return result;
         }
         catch (LieException lie)
@@ -184,6 +185,7 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
             // The client has not signed the operation, so the operation counts as failed.
             call.Fail();
             ReportLie(lie);
+            RecordFailure(FailureKind.Aborted, "has caught the server lying, and has stopped");
             return null;
         }
         finally

@@ -62,6 +62,8 @@ public sealed class ZooKeeperClient(
     private Channel? _channel;
 
     /// <summary>The index of its current server; −1 before the first connection.</summary>
+    private (WatchKind Kind, string Path) _newestWatch;
+    private ErrorCode _lastError;
     private int _serverIndex = -1;
     private long _password;
     private long _lastXid;
@@ -86,6 +88,12 @@ public sealed class ZooKeeperClient(
 
     /// <summary>The number of requests that are waiting for a reply.</summary>
     public int OpenRequests => _sentRequests.Count + _unsentRequests.Count;
+
+    /// <summary>The request that has waited longest; null for none.</summary>
+    internal Request? OldestRequest => _sentRequests.Concat(_unsentRequests).FirstOrDefault()?.Request;
+
+    /// <summary>The path of its newest watch; null if that has fired, or there is none.</summary>
+    internal string? WatchedPath => _watches.ContainsKey(_newestWatch) ? _newestWatch.Path : null;
 
     /// <summary>Hears of its requests and replies; null if nobody watches.</summary>
     internal IZooKeeperObserver? Observer { get; init; }
@@ -195,7 +203,43 @@ public sealed class ZooKeeperClient(
         if (State == SessionState.Expired) FailRequest(pending, ErrorCode.SessionExpired);
         else if (State == SessionState.Connected) SendRequest(pending);
         else _unsentRequests.Enqueue(pending);
-        return pending.Reply.Task;
+        return AwaitReply(pending);
+    }
+
+    private async Task<ZooKeeperReply> AwaitReply(OpenRequest pending)
+    {
+        var reply = await pending.Reply.Task;
+        _lastError = reply.Error;
+        if (reply.Error != ErrorCode.ConnectionLoss)
+        {
+            RecordAnswer();
+            return reply;
+        }
+
+        var request = pending.Request;
+        var name = request is WriteRequest write ? ZooKeeperLabels.Of(write) : $"read {PathOf(request)}";
+        RecordFailure(FailureKind.Interrupted, $"has lost its connection, and does not know the outcome of “{name}”");
+        return reply;
+    }
+
+    /// <summary>
+    /// Recipes expect many errors, so only a result counts as a refusal. A recipe fails with null,
+    /// false or 0.
+    /// </summary>
+    protected override void InspectResult(Task script)
+    {
+        var error = script switch
+        {
+            Task<ZooKeeperReply> request => request.Result.Error,
+            Task<(ErrorCode Outcome, int)> addition => addition.Result.Outcome,
+            Task<string?> { Result: null } or Task<bool> { Result: false } or Task<long> { Result: 0 } =>
+                State == SessionState.Expired ? ErrorCode.SessionExpired : _lastError,
+            _ => ErrorCode.Ok,
+        };
+        if (error is ErrorCode.Ok or ErrorCode.ConnectionLoss) return;
+
+        var isRace = error is ErrorCode.NodeExists or ErrorCode.BadVersion;
+        RecordFailure(isRace ? FailureKind.Aborted : FailureKind.Refused, $"has failed with the error {error}");
     }
 
     private static void CheckPath(Request request)
@@ -248,6 +292,7 @@ public sealed class ZooKeeperClient(
             var key = (kind, PathOf(pending.Request));
             if (!_watches.ContainsKey(key)) _watches[key] = [];
             _watches[key].Add(watch);
+            _newestWatch = key;
         }
 
         Observer?.OnReply(this, pending.Request, reply, pending.Watch);

@@ -67,7 +67,7 @@ public sealed class KeyValueLessonTests
             store.RunUntilLeader().Put("x", "old", "c1");
             store.Partition(store.Leader!.Self, "c1");
             store.Put("x", "new", "c2");
-            store.Do("c1", client => client.Get("x")).RunUntilDone();
+            store.Do("c1", client => client.Get("x")).RunUntil(() => !store.Client("c1").IsWaiting);
         });
     }
 }

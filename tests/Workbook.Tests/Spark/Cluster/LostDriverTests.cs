@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Sim;
 using Workbook.Spark;
 using Workbook.Spark.Cluster;
@@ -26,7 +27,7 @@ public sealed class LostDriverTests
         cluster.Run.At(cluster.Now + 3.Milliseconds(), () => cluster.Run.Crash("driver"));
         for (var time = 0; time < 2; time++)
         {
-            var refusal = Assert.Throws<SparkException>(() => numbers.Sum());
+            var refusal = Assert.Throws<BlockedException>(() => numbers.Sum());
             Assert.Contains("the driver crashed", refusal.Message, StringComparison.Ordinal);
         }
 

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Sim;
 using Workbook.Spark;
 using Workbook.Spark.Cluster;
@@ -117,10 +118,8 @@ public sealed class LostWorkerTests
             .CrashAt("w1", 50.Milliseconds())
             .CrashAt("w2", 60.Milliseconds());
         var spark = ClusterPrograms.Context(cluster);
-        var refused = Assert.Throws<SparkException>(() => spark.Range(0, 100).Count());
-        Assert.Equal(
-            "count on dataset 0 failed: no worker has been reachable for 30 seconds; restart one, or heal the network.",
-            refused.Message);
+        var refused = Assert.Throws<BlockedException>(() => spark.Range(0, 100).Count());
+        Assert.Contains("no worker has been reachable for 30 seconds", refused.Message, StringComparison.Ordinal);
         Assert.InRange(cluster.Now, 30.Seconds(), 35.Seconds());
         _ = cluster.Restart("w2");
         Assert.Equal(100, spark.Range(0, 100).Count());

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Sim;
 using Workbook.Spark;
 using Workbook.Spark.Cluster;
@@ -24,7 +25,7 @@ public sealed class StaleNewsTests
         run.At(0.9.Seconds(), () => run.SlowOneWay("w1", "driver", 2.Seconds()));
         run.At(1.1.Seconds(), () => run.SlowOneWay("w1", "driver", -2.Seconds()));
         run.At(1.2.Seconds(), () => run.Crash("driver"));
-        Assert.Throws<SparkException>(() => _numbers.Count());
+        Assert.Throws<BlockedException>(() => _numbers.Count());
         run.Restart("driver");
         _cluster.RunFor(1.3.Seconds());
 

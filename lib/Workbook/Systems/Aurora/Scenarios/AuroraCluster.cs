@@ -70,6 +70,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         rules ??= AuroraRules.All;
         options ??= new AuroraOptions();
         options.Validate();
+        AllowFor(options.FailureTimeout, options.RetryAfter, options.GossipEvery);
         _hasAllRules = rules == AuroraRules.All;
         Databases = [.. Enumerable.Range(1, databases).Select(number => new NodeId($"db{number}"))];
         Run.View = AuroraDiagrams.View;
@@ -99,6 +100,10 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
 
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => [.. Storage, .. Databases];
+
+    /// <inheritdoc/>
+    protected override string ProgressRequirement =>
+        "A write needs a writer that holds the control plane's lease, and 4 of the 6 storage nodes.";
 
     /// <summary>The database of that name, which must be up.</summary>
     public AuroraDatabase this[NodeId database] => Run.Process<AuroraDatabase>(database);
@@ -146,7 +151,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         if (Run.Requests.All(request => request.Operation.IsRead)) CheckNewKeyIsWritable();
         else Run.Ask(Run.Operations.First(operation => !operation.IsRead));
         base.Quiesce();
-        AwaitAnswers(CaughtUp, DescribeLaggard, LivenessTimeout);
+        AwaitAnswers(CaughtUp, DescribeLaggard);
         return JudgeRun();
     }
 

@@ -138,7 +138,7 @@ public static partial class BlockstackScenarios
             NodeId[] confirmedOwners = [.. claims.Where(claim => HasName(cluster, claim)).Select(claim => claim.Peer)];
             AddFrame(cluster, $"Both sides mine. {DescribeOwner(cluster, "p1")} {DescribeOwner(cluster, "p5")}");
 
-            cluster.Heal().TryRunBlocks(cluster.Confirmations + 6);
+            cluster.Heal().TryRunForBlocks(cluster.Confirmations + 6);
             AddFrame(cluster, "The network heals, and the longer branch wins.");
             var loser =
                 claims.FirstOrDefault(claim => confirmedOwners.Contains(claim.Peer) && !HasName(cluster, claim));
@@ -224,7 +224,7 @@ public static partial class BlockstackScenarios
         cluster.Run.RunUntil(() => cluster["p5"].Chain.Height > cluster["p1"].Chain.Height, 20.Hours());
         AddSwapFrame(cluster, "p5's branch is longer. There the coin is gone, so p1's transfer can't be mined. "
             + "But p2's transfer is still valid.");
-        cluster.Heal().TryRunBlocks(6);
+        cluster.Heal().TryRunForBlocks(6);
         return (transferOfX, transferOfY);
     }
 
@@ -332,7 +332,7 @@ public static partial class BlockstackScenarios
             }
 
             if (successfulReads > 0) return;
-            cluster.TryRunBlocks(3);
+            cluster.TryRunForBlocks(3);
             if (ReadList() is null)
                 cluster.Run.Judge(new Violation(Durability, "ann never finds rtm's list.") { IsLiveness = true });
 

@@ -134,6 +134,10 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     }
 
     /// <inheritdoc/>
+    protected override string ProgressRequirement =>
+        "Only the log can promise an entry or prove it, so every check needs its answer.";
+
+    /// <inheritdoc/>
     protected override TimeSpan LivenessTimeout => 30.Minutes();
 
     /// <summary>Reports an accusation against an honest log before any other violation.</summary>

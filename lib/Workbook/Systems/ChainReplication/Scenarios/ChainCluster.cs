@@ -38,6 +38,7 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
     {
         rules ??= ChainRules.All;
         options ??= new ChainOptions();
+        AllowFor(options.FailureTimeout, options.RetryAfter, options.CopyTime);
         Run.View = ChainDiagrams.View;
         Boot(
             servers,

@@ -42,6 +42,14 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <inheritdoc/>
     public override string? UnrecoverableReason => CanRecover() ? null : DescribeLoss();
 
+    /// <inheritdoc/>
+    protected override string ProgressRequirement =>
+        "A write needs every member, and only the master can remove one that has failed, or renew a lease.";
+
+    /// <inheritdoc/>
+    protected override string SlowNetworkAdvice =>
+        "On a slow network, raise Lease and FailureTimeout in ChainOptions well above a round trip.";
+
     /// <summary>The server of that name, which must be up.</summary>
     public TServer this[NodeId server] => Run.Process<TServer>(server);
 
@@ -97,7 +105,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         base.Quiesce();
         CheckNewKeyIsWritable();
         if (_master is ChainMaster && !Run.IsTruncated)
-            Run.Eventually(ChainInvariants.Repair, DescribeMissingServer, LivenessTimeout).RunToDeadlines();
+            Run.Eventually(ChainInvariants.Repair, DescribeMissingServer, WaitLimit).RunToDeadlines();
         return JudgeRun();
     }
 

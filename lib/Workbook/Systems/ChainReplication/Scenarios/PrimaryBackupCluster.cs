@@ -26,6 +26,7 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
     {
         rules ??= PrimaryBackupRules.All;
         options ??= new ChainOptions();
+        AllowFor(options.FailureTimeout, options.RetryAfter, options.CopyTime);
         Run.View = ChainDiagrams.View with { Title = "A primary and its backups" };
         Boot(
             servers,

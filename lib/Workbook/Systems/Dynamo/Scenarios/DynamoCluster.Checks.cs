@@ -17,6 +17,18 @@ public sealed partial class DynamoCluster
         return Run.IsTruncated ? this : AwaitConvergence().JudgeRun();
     }
 
+    /// <summary>
+    /// A node compares keys with one peer per round. A wait lets it meet every peer twice.
+    /// </summary>
+    protected override TimeSpan LivenessTimeout
+    {
+        get
+        {
+            var repairRound = Options.CompareEvery + Options.HandOffEvery + Options.Timeout;
+            return new[] { base.LivenessTimeout, 2 * _servers.Count * repairRound }.Max();
+        }
+    }
+
     /// <summary>Waits for the nodes that are up to agree, and repairs nothing.</summary>
     internal DynamoCluster AwaitConvergence()
     {
@@ -24,10 +36,7 @@ public sealed partial class DynamoCluster
         var gossipTimeout = 40 * Options.GossipEvery;
         Run.Eventually(DynamoProperties.OneRing, DescribeOutdatedRing, gossipTimeout).RunToDeadlines();
 
-        // A node compares keys with one peer per round. This lets it meet every peer twice.
-        var repairRound = Options.CompareEvery + Options.HandOffEvery + Options.Timeout;
-        var repairTimeout = 2 * _servers.Count * repairRound;
-        AwaitAnswers(DynamoProperties.Convergence, DescribeDisagreement, repairTimeout);
+        AwaitAnswers(DynamoProperties.Convergence, DescribeDisagreement);
         return this;
     }
 

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Sim;
 using static Workbook.Frangipani.FrangipaniCluster;
 
@@ -54,7 +55,7 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
             var steps = Enumerable.Range(0, TurnCount).Select(_ => DrawStep(random));
             foreach (var step in fs.Run.Script([.. steps])) step();
         }
-        catch (Exception error) when ((error is TimeoutException or IOException) && !fs.Run.IsTruncated)
+        catch (BlockedException error) when (!fs.Run.IsTruncated)
         {
             fs.Run.Judge(Property.Answered, error.Message);
         }

@@ -27,20 +27,19 @@ internal sealed class TestedStore
     public const string OldValue = "old";
     public const string NewValue = "new";
 
-    /// <summary>Enough for a ZooKeeper client to give up on a broken connection.</summary>
-    private static readonly TimeSpan Timeout = 30.Seconds();
-
+    private readonly Action<Func<bool>> _runUntil;
     private readonly Func<Process, string, Task<string?>> _get;
     private readonly Func<Process, string, string, Task> _put;
     private readonly HistoryRecorder _history;
 
     private TestedStore(
-        string name, Simulation run, IReadOnlyList<NodeId> servers,
+        string name, Simulation run, IReadOnlyList<NodeId> servers, Action<Func<bool>> runUntil,
         Func<Process, string, Task<string?>> get, Func<Process, string, string, Task> put)
     {
         Name = name;
         Run = run;
         Servers = servers;
+        _runUntil = runUntil;
         _get = get;
         _put = put;
         _history = new(run);
@@ -71,7 +70,7 @@ internal sealed class TestedStore
         };
         var store = new KeyValueCluster(servers: 3, clients: 2, schedule, new() { Reads = reads, Raft = timing });
         store.Raft.StartElection("s1").TryRunUntilLeader();
-        return new(name, store.Run, store.Servers, ReadKey, WriteKey);
+        return new(name, store.Run, store.Servers, isDone => store.RunUntil(isDone), ReadKey, WriteKey);
 
         static async Task<string?> ReadKey(Process client, string key)
         {
@@ -90,7 +89,7 @@ internal sealed class TestedStore
         cluster.Create("/x").Create("/y");
         ConnectClient("c1", cluster.Servers[0]);
         ConnectClient("c2", cluster.Servers[^1]);
-        return new(name, cluster.Run, cluster.Servers, ReadKey, WriteKey);
+        return new(name, cluster.Run, cluster.Servers, isDone => cluster.RunUntil(isDone), ReadKey, WriteKey);
 
         // A client takes the first server that accepts it, and that may be any of them.
         void ConnectClient(NodeId client, NodeId server)
@@ -113,7 +112,7 @@ internal sealed class TestedStore
     public static TestedStore BootDynamo(string name, Schedule schedule, int quorum)
     {
         var dynamo = new DynamoCluster(nodes: 3, clients: 2, schedule, options: new() { R = quorum, W = quorum });
-        return new(name, dynamo.Run, dynamo.Servers, ReadKey, WriteKey);
+        return new(name, dynamo.Run, dynamo.Servers, isDone => dynamo.RunUntil(isDone), ReadKey, WriteKey);
 
         static async Task<string?> ReadKey(Process client, string key)
         {
@@ -152,11 +151,10 @@ internal sealed class TestedStore
         });
 
     /// <summary>Runs until a request has its answer.</summary>
-    /// <exception cref="TimeoutException">It has none after 30 s.</exception>
+    /// <exception cref="BlockedException">It has none in time.</exception>
     public TestedRequest Await(TestedRequest request)
     {
-        var isAnswered = Run.RunUntil(() => request.Answer is not null, Timeout);
-        if (!isAnswered) throw new TimeoutException($"{Name} gave no answer in {Timeout.TotalSeconds:0} s.");
+        _runUntil(() => request.Answer is not null);
         return request;
     }
 

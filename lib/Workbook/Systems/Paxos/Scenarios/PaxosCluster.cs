@@ -52,6 +52,7 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
         if (options.MaxBackoff < options.BackOff)
             throw new ArgumentException("The back-off only grows, so give a MaxBackoff of at least BackOff.");
         CheckWaits(options.MaxBackoff);
+        AllowFor(options.Timeout, options.MaxBackoff);
 
         Acceptors = [.. Enumerable.Range(1, acceptors).Select(number => (NodeId)$"a{number}")];
         Proposers = [.. Enumerable.Range(1, proposers).Select(number => (NodeId)$"p{number}")];
@@ -84,6 +85,10 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     public string? Chosen => Observer.ChosenProposals is [var first, ..] ? first.Value : null;
 
     internal PaxosObserver Observer { get; }
+
+    /// <inheritdoc/>
+    protected override string ProgressRequirement =>
+        $"A proposer needs a majority: {Acceptors.Count / 2 + 1} of the {Acceptors.Count} acceptors.";
 
     /// <summary>The acceptor of that name, which must be up.</summary>
     public PaxosAcceptor Acceptor(NodeId name) => Run.Process<PaxosAcceptor>(name);

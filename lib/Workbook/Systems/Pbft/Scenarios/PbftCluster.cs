@@ -58,6 +58,7 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         rules ??= PbftRules.All;
         options ??= new PbftOptions();
         CheckWaits(options.RetryAfter, options.ViewTimeout, options.StatusEvery);
+        AllowFor(options.RetryAfter, options.StatusEvery);
         if (options.CheckpointEvery < 1) throw new ArgumentException("Set CheckpointEvery to 1 or more.");
 
         Group = group;
@@ -107,9 +108,13 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
             const int safetyFactor = 8;
             var longestTimeout = HonestReplicas.Select(replica => replica.Timeout).DefaultIfEmpty().Max();
             var backoffFactor = 1 << Group.F;
-            return 5.Seconds() + longestTimeout * (safetyFactor * backoffFactor);
+            return new[] { base.LivenessTimeout, 5.Seconds() + longestTimeout * (safetyFactor * backoffFactor) }.Max();
         }
     }
+
+    /// <inheritdoc/>
+    protected override string ProgressRequirement =>
+        $"A request needs a quorum of {Group.Quorum} replicas, and its client needs {Group.F + 1} equal replies.";
 
     /// <summary>The replica of that name, which must be up.</summary>
     public PbftReplica this[NodeId name] => Run.Process<PbftReplica>(name);

@@ -61,7 +61,7 @@ internal sealed class SeatAttack(Schedule schedule, PbftRules? rules, string lia
         {
             if (Sale.Violation is not null) return;
             pbft.Run.Network.ReleaseAll();
-            pbft.Quiesce([SeatSale.Seat], within: 10.Seconds());
+            pbft.Quiesce([SeatSale.Seat]);
         });
 
         // If the rule was on and something broke all the same, the steps don't explain it.

@@ -65,7 +65,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
         base.Quiesce();
         if (Run.IsTruncated) return this;
 
-        Run.Eventually(Property.Answered, DescribeUnfinishedWork, LivenessTimeout).RunToDeadlines();
+        Run.Eventually(Property.Answered, DescribeUnfinishedWork, WaitLimit).RunToDeadlines();
         return JudgeRun();
 
         string? DescribeUnfinishedWork()

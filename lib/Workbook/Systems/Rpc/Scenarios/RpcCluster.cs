@@ -36,6 +36,10 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => [Server];
 
+    /// <inheritdoc/>
+    protected override string ProgressRequirement =>
+        "There is only one server, so a client asks it until it answers.";
+
     /// <summary>A call may wait behind hundreds of its client's slow calls.</summary>
     protected override TimeSpan LivenessTimeout => 5.Minutes();
 

@@ -77,6 +77,10 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     /// <summary>The servers that run, and believe that they lead.</summary>
     public IEnumerable<SeatServer> Leaders => RunningServers.Where(server => server.Role == SeatRole.Leader);
 
+    /// <inheritdoc/>
+    protected override string ProgressRequirement =>
+        $"A sale needs the votes of {VotesNeeded} of the {Servers.Count} servers.";
+
     internal static NodeId Alice => "Alice";
 
     internal static NodeId Bob => "Bob";

@@ -197,7 +197,7 @@ public static class DrivenScenarios
             story(store, new Rng(schedule.Seed).Fork("story"));
             store.RunFor(RunTime);
             if (!store.EndFaults([.. store.Servers, .. store.Movers])) return;
-            store.StartMover("m3", mover => mover.FinishPendingChange()).Quiesce([Key], 3.Seconds());
+            store.StartMover("m3", mover => mover.FinishPendingChange()).Quiesce([Key]);
         });
     }
 

@@ -86,11 +86,11 @@ public static partial class SpannerScenarios
             bank.RunUntilLeaders().Do("c1", client => client.Run(transaction => ReadSlowly(client, transaction)));
             bank.RunFor(10.Milliseconds()).Crash("c1");
             bool? isDone = null;
-            bank.DoAndWait(
-                "c2", async client => isDone = await client.Run(transaction => ReadSlowly(client, transaction)));
-            bank.Run.Judge(SpannerProperties.Progress, isDone == true ? null : "c2's slow transaction never commits.");
+            bank.Do("c2", async client => isDone = await client.Run(transaction => ReadSlowly(client, transaction)));
             bank.KeepsMoney = true;
             bank.Quiesce();
+            if (isDone != true && !bank.Run.IsTruncated)
+                bank.Run.Judge(SpannerProperties.Progress, "c2's slow transaction never commits.");
 
             async Task ReadSlowly(SpannerClient client, SpannerTransaction transaction)
             {

@@ -55,11 +55,11 @@ internal sealed class ClusterJob(JobBoard board, int maxAttempts, CancellationTo
         _attemptCountByTask[task] = _attemptCountByTask.GetValueOrDefault(task) + 1;
         if (_attemptCountByTask[task] > maxAttempts)
         {
-            Fail(new SparkException(
+            GiveUp(
                 $"Partition {task.Partition} of {task.Stage.Rdd.Label} or its output was lost "
                 + $"in all {maxAttempts} attempts: "
                 + "have workers crash less often, heal the network between them, or checkpoint. "
-                + "On a slow network, raise the cluster's LostAfter and RpcTimeout."));
+                + "On a slow network, raise the cluster's LostAfter and RpcTimeout.");
             return false;
         }
 
@@ -96,6 +96,16 @@ internal sealed class ClusterJob(JobBoard board, int maxAttempts, CancellationTo
         var isEarliest = _failure is null || attempt.Task.IsBefore(_failure.Value.Task);
         if (isEarliest) _failure = (attempt.Task, cause);
         AbandonAttempt(attempt, now);
+    }
+
+    /// <summary>Whether faults have ended the job, and not an error in its code.</summary>
+    public bool HasGivenUp { get; private set; }
+
+    /// <summary>Ends the job now, because faults keep it from finishing.</summary>
+    public void GiveUp(string reason)
+    {
+        HasGivenUp = !IsOver;
+        Fail(new SparkException(reason));
     }
 
     /// <summary>Ends the job now, even if tasks are still running.</summary>

@@ -133,9 +133,9 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
         {
             var sparkJob = job.Board.Job;
             var seconds = FormattableString.Invariant($"{Options.GiveUpAfter.TotalSeconds:0.###}");
-            job.Fail(new SparkException(
+            job.GiveUp(
                 $"{sparkJob.Action} on {sparkJob.Rdd.Label} failed: no worker has been reachable "
-                + $"for {seconds} seconds; restart one, or heal the network."));
+                + $"for {seconds} seconds; restart one, or heal the network.");
         }
 
         DispatchTasks();

@@ -45,6 +45,8 @@ internal sealed class ClusterEngine : IEngine
     {
         using var stop = LongWork.LinkInterrupt(_context.Options.Cancel);
         var cancel = stop.Token;
+        if (!IsUp(_driver)) throw _cluster.CreateJobError(DescribeDriverCrash(job), _cluster.Run.Now);
+
         var clusterJob = BeginJob(job, cancel);
         var driver = _driver;
         var start = _cluster.Run.Now;
@@ -58,11 +60,12 @@ internal sealed class ClusterEngine : IEngine
 
                 // A job may take any time. The driver ends a hopeless one, but not while paused.
                 if (!hasStopped && IsDriverPausedForGood)
-                    throw new TimeoutException("The driver is paused: resume it, and call the action again.");
+                    throw _cluster.CreateJobError($"{job.Action} on {job.Rdd.Label} has no result", start);
             }
 
             cancel.ThrowIfCancellationRequested();
-            if (!clusterJob.IsOver) throw CreateDriverCrashError(job);
+            if (!clusterJob.IsOver) throw _cluster.CreateJobError(DescribeDriverCrash(job), start);
+            if (clusterJob.HasGivenUp) throw _cluster.CreateJobError(clusterJob.Failure!.Message, start);
             return GetResults(clusterJob, start);
         }
         finally
@@ -105,7 +108,6 @@ internal sealed class ClusterEngine : IEngine
 
     private ClusterJob BeginJob(SparkJob job, CancellationToken cancel)
     {
-        if (!IsUp(_driver)) throw CreateDriverCrashError(job);
         var board = new JobBoard(job, _outputTracker, _context.IsMaterialized);
         var clusterJob = new ClusterJob(board, _cluster.Options.MaxAttempts, cancel);
         _cluster.ScheduleJobCrashes(job.Number);
@@ -133,7 +135,6 @@ internal sealed class ClusterEngine : IEngine
         }
     }
 
-    private static SparkException CreateDriverCrashError(SparkJob job) => new(
-        $"{job.Action} on {job.Rdd.Label} has no result: the driver crashed, and the program is in it. "
-        + "Restart the driver, and call the action again.");
+    private static string DescribeDriverCrash(SparkJob job) =>
+        $"{job.Action} on {job.Rdd.Label} has no result, because the driver crashed";
 }

@@ -22,6 +22,9 @@ namespace Workbook.Spark.Cluster;
 [TypeFormatterSource]
 public sealed class SparkCluster : Cluster<SparkCluster>
 {
+    internal const string Requirement =
+        "A job needs its driver, which runs the program, and workers that reach it and each other.";
+
     private const int DefaultTraceLength = 10_000;
 
     private readonly List<JobCrash> _jobCrashes = [];
@@ -95,18 +98,8 @@ public sealed class SparkCluster : Cluster<SparkCluster>
         return this;
     }
 
-    /// <summary>
-    /// Lets virtual time pass between two jobs, so that a worker can come back or be declared lost.
-    /// </summary>
-    /// <param name="length">The virtual time to run for.</param>
-    /// <exception cref="SparkException">
-    /// The time is negative, or the cluster has no context yet.
-    /// </exception>
-    public override SparkCluster RunFor(TimeSpan length)
-    {
-        if (length < TimeSpan.Zero) throw new SparkException($"Time does not go back; {length} is negative.");
-        return base.RunFor(length);
-    }
+    /// <inheritdoc/>
+    protected override string ProgressRequirement => Requirement;
 
     /// <summary>The time, and the number of workers that are up.</summary>
     public override string ToString()
@@ -132,6 +125,10 @@ public sealed class SparkCluster : Cluster<SparkCluster>
         for (var number = 0; number < Workers.Count; number++)
             PlanRandomCrash(Workers[number], meanUptime, Run.Random.Fork("crashes").Fork(number));
     }
+
+    /// <summary>The exception for a job that faults keep from finishing.</summary>
+    internal BlockedException CreateJobError(string problem, Instant start) =>
+        CreateBlocked(problem.TrimEnd('.'), [SparkMachines.Driver], start);
 
     /// <summary>Schedules the crashes that were planned for a job.</summary>
     internal void ScheduleJobCrashes(int job)

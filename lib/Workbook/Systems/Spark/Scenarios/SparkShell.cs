@@ -45,6 +45,9 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// <summary>The reports of the jobs so far, oldest first.</summary>
     public IReadOnlyList<JobReport> Jobs => _spark.Jobs;
 
+    /// <inheritdoc/>
+    protected override string ProgressRequirement => SparkCluster.Requirement;
+
     /// <summary>
     /// The time allowed for all answers after the faults end. It is long, because the driver needs
     /// a while to give up on a silent worker, and hundreds of questions may be waiting.

@@ -155,13 +155,16 @@ public static class ZooKeeperStories
                 .RunFor(500.Milliseconds());
 
             // An election may take longer, and then c2 loses its connection, or even its session.
-            ZooKeeperReply reply;
-            do
+            cluster.DoAndWait("c2", async session =>
             {
-                cluster.Invoke<ZooKeeperClient>("c2", session => session.BeginSession());
-                reply = cluster.DoAndWait("c2", session => session.SetData("/x", "2"));
-            }
-            while (!reply.IsOk);
+                ZooKeeperReply reply;
+                do
+                {
+                    session.BeginSession();
+                    reply = await session.SetData("/x", "2");
+                }
+                while (!reply.IsOk);
+            });
             cluster.Do("c1", session => Task.WhenAll(session.Sync(), session.GetData("/x"))).RunFor(100.Milliseconds());
         });
 
