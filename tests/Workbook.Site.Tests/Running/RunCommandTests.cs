@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Workbook.Cells;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Pages;
 using Xunit;
@@ -30,6 +31,24 @@ public sealed class RunCommandTests : IDisposable
             @"^✓ 1 \d+\.\d\d s  1 \+ 1\n    2\n✓ 2 \d+\.\d\d s  Console.*\n    \[red\]not markup\[/\]\n✓ 3 ", output);
         Assert.Contains("shown.Update(3);\n↻ 3 updated later\n    3\nodd", output);
         Assert.Matches(@"\nodd “name”: 4 cells, 0 failed, \d+\.\d\d s\n$", output);
+    }
+
+    [Fact]
+    public async Task A_blocked_call_gives_its_sentences_once_and_the_kernel_also_gives_its_picture()
+    {
+        const string code = """
+            #r "Workbook.dll"
+            new Workbook.Raft.RaftCluster(servers: 3).Crash("s1").Crash("s2").RunUntilLeader()
+            """;
+
+        var (exitCode, output, _) = await RunAsync("run", Write(code));
+        var outputs = (await Sketch.RunAsync(_folder.Path, code)).Cells[0].Outputs;
+
+        Assert.Equal(1, exitCode);
+        Assert.Equal(2, output.Split("s1 and s2 are down.").Length);
+        Assert.Contains("s3 keeps sending", output);
+        Assert.Contains("<svg", Assert.IsType<DisplayOutput>(outputs[0]).Data["text/html"]);
+        Assert.IsType<ErrorOutput>(outputs[1]);
     }
 
     [Fact]

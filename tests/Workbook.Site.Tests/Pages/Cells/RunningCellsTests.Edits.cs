@@ -25,6 +25,20 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
+    [Fact]
+    public async Task One_crash_too_many_draws_who_waits_for_whom()
+    {
+        await using var open = await OpenAsync("00-start.html");
+        var cell = await CellOnPage.FindAsync(open.Page, "new SeatCluster(");
+
+        await cell.WriteAsync("""new SeatCluster(servers: 3).Crash("s2").Crash("s3").Buy("Alice").RunUntilDone()""");
+        await cell.Run.ClickAsync();
+
+        await Expect(cell.Output).ToContainTextAsync("Alice keeps sending", new() { Timeout = 120_000 });
+        await Expect(cell.Output.Locator("svg:visible").First).ToContainTextAsync("s2 and s3 are down.");
+        Assert.Empty(open.Complaints);
+    }
+
     /// <summary>
     /// The page's program never calls the mutants' compiler, but the trimmer must keep all that it
     /// needs. So a cell looks up every member that it calls.
