@@ -3,7 +3,6 @@ using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Cops;
 using Workbook.KeyValue;
-using Workbook.MapReduce;
 using Workbook.MapReduce.Cluster;
 using Workbook.Memcache;
 using Workbook.Raft;
