@@ -44,7 +44,12 @@ public static class CopsScenarios
         {
             foreach (var writer in cops.Clients.Take(WriterCount)) cops.Do(writer, user => ChangeKeys(user, cops));
             foreach (var reader in cops.Clients.Skip(WriterCount)) cops.Do(reader, user => ReadSnapshots(user, cops));
-            cops.RunFor(Duration / 2).Quiesce();
+            cops.RunFor(Duration / 2);
+
+            // A get transaction never waits (§4.6), so it must end before its client would start
+            // over.
+            cops.Run.Eventually(Property.Answered, cops.DescribeBusyClient, new CopsOptions().KeepOldFor / 2);
+            cops.Quiesce();
             foreach (var client in cops.Clients.Where(client => cops.Client(client).TransactionRestarts > 0))
                 cops.Run.Judge(CopsProperties.TwoRounds, $"{client} needs more than two rounds.");
         });
