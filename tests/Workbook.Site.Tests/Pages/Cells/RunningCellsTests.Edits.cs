@@ -31,7 +31,9 @@ public sealed partial class RunningCellsTests
         await using var open = await OpenAsync("00-start.html");
         var cell = await CellOnPage.FindAsync(open.Page, "new SeatCluster(");
 
-        await cell.WriteAsync("""new SeatCluster(servers: 3).Crash("s2").Crash("s3").Buy("Alice").RunUntilDone()""");
+        await cell.WriteAsync("""
+            new Workbook.Seats.SeatCluster(servers: 3).Crash("s2").Crash("s3").Buy("Alice").RunUntilDone()
+            """);
         await cell.Run.ClickAsync();
 
         await Expect(cell.Output).ToContainTextAsync("Alice keeps sending", new() { Timeout = 120_000 });
