@@ -38,11 +38,11 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
     {
         rules ??= ChainRules.All;
         options ??= new ChainOptions();
-        AllowFor(options.FailureTimeout, options.RetryAfter, options.CopyTime);
         Run.View = ChainDiagrams.View;
         Boot(
             servers,
             clients,
+            options,
             (initial, clientNames) => new ChainMaster(initial, clientNames, options),
             initial => new ChainServer(Master, initial, rules, options),
             initial => new ChainClient(Master, initial, rules, options));

@@ -117,6 +117,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// The number of servers. The service works as long as one of them is left.
     /// </param>
     /// <param name="clients">The number of clients.</param>
+    /// <param name="options">The timeouts, which every wait must outlast.</param>
     /// <param name="createMaster">
     /// Makes the master, given the first configuration and the clients.
     /// </param>
@@ -126,12 +127,14 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     protected void Boot(
         int servers,
         int clients,
+        ChainOptions options,
         Func<Configuration, IReadOnlyList<NodeId>, ConfigurationMaster> createMaster,
         Func<Configuration?, TServer> createServer,
         Func<Configuration, ConfiguredClient> createClient)
     {
         if (servers < 1)
             throw new ArgumentException("At least one server is needed; each one more survives one more crash.");
+        AllowFor(options.FailureTimeout, options.RetryAfter, options.CopyTime);
         _createServer = createServer;
         var serverNames = Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"));
         var initial = new Configuration(1, [.. serverNames]);

@@ -26,11 +26,11 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
     {
         rules ??= PrimaryBackupRules.All;
         options ??= new ChainOptions();
-        AllowFor(options.FailureTimeout, options.RetryAfter, options.CopyTime);
         Run.View = ChainDiagrams.View with { Title = "A primary and its backups" };
         Boot(
             servers,
             clients,
+            options,
             (initial, clientNames) => new PrimaryBackupMaster(initial, clientNames, rules, options),
             initial => new PrimaryBackupServer(Master, initial, rules, options),
             initial => new PrimaryBackupClient(Master, initial, options));
