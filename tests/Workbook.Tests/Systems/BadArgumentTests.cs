@@ -28,6 +28,8 @@ public sealed class BadArgumentTests
         () => new CopsCluster().Put("x", null!),
         () => new DynamoCluster().DoAndWait("c1", client => client.Get(null!)),
         () => new DynamoCluster().DoAndWait("c1", client => client.Put("x", null!)),
+        () => new DynamoCluster().DoAndWait("c1", client => client.Put(null!, "1")),
+        () => new DynamoCluster().DoAndWait("c1", client => client.TryPut(null!, "1")),
         () => new FrangipaniCluster().Create("photos/a").Write("photos/a", null!),
         () => new FrangipaniCluster().DoAndWait("ws1", station => station.Write(FrangipaniCluster.Photos, "a", null!)),
         () => new MemcacheCluster().Write("k", null!),

@@ -57,14 +57,14 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     /// of the client's last put had made a version that the client had not read, this put does not
     /// replace that put: they become siblings, unless a get comes between them.
     /// </summary>
-    public Task Put(string key, string value) => WriteKey(key, value, SeenVersionsOf(key), NextPutName());
+    public Task Put(string key, string value) => WriteKey(CheckText(key), value, SeenVersionsOf(key), NextPutName());
 
     /// <summary>Asks only its contact, once. Returns null if that fails.</summary>
     public Task<Siblings?> TryGet(string key) => ReadKey(key, isSingleTry: true);
 
     /// <summary>Asks only its contact, once. A put that fails may still take effect.</summary>
     public Task<bool> TryPut(string key, string value) =>
-        WriteKey(key, value, SeenVersionsOf(key), NextPutName(), isSingleTry: true);
+        WriteKey(CheckText(key), value, SeenVersionsOf(key), NextPutName(), isSingleTry: true);
 
     /// <summary>Reads the cart, and returns its items.</summary>
     public async Task<IReadOnlyList<string>> ViewCart() => (await ReadCart()).Cart.Items;
@@ -132,7 +132,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
     private async Task<bool> WriteKey(
         string key, string value, Siblings seen, string putName, CartChange? change = null, bool isSingleTry = false)
     {
-        var put = new ClientPut(CheckText(key), CheckText(value), seen.Context, putName);
+        var put = new ClientPut(key, CheckText(value), seen.Context, putName);
         _report(new PutBegun(Self, put, seen, change));
         var reply = await SendRequest(put, isSingleTry);
         if (reply is not Written { Version: var version }) return false;
