@@ -119,7 +119,10 @@ public sealed class LostWorkerTests
             .CrashAt("w2", 60.Milliseconds());
         var spark = ClusterPrograms.Context(cluster);
         var refused = Assert.Throws<BlockedException>(() => spark.Range(0, 100).Count());
-        Assert.Contains("no worker has been reachable for 30 seconds", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Count on dataset 0 failed: no worker has been reachable for 30 seconds; restart one, or heal the network.",
+            refused.Message,
+            StringComparison.Ordinal);
         Assert.InRange(cluster.Now, 30.Seconds(), 35.Seconds());
         _ = cluster.Restart("w2");
         Assert.Equal(100, spark.Range(0, 100).Count());
