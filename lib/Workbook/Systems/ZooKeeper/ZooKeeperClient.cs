@@ -61,9 +61,10 @@ public sealed class ZooKeeperClient(
     private ConnectionNumbers _connectionNumbers = null!;
     private Channel? _channel;
 
-    /// <summary>The index of its current server; −1 before the first connection.</summary>
     private (WatchKind Kind, string Path) _newestWatch;
     private ErrorCode _lastError;
+
+    /// <summary>The index of its current server; −1 before the first connection.</summary>
     private int _serverIndex = -1;
     private long _password;
     private long _lastXid;
