@@ -114,12 +114,14 @@ export interface TextState {
   due: NewVersion[];
   versionedAt: number;
   isOwn: boolean;
+  hasPublishedChart: boolean;
 }
 export interface CellTexts {
   sources(): string[];
   publishedSources(): string[];
   number(cell: PageElement): number;
   cellAt(number: number): PageElement;
+  hasPublishedChart(number: number): boolean;
   code(cell: PageElement): PageElement;
   text(cell: PageElement): string;
   published(cell: PageElement): string;

@@ -27,6 +27,28 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
+    /// <summary>No word in these cells names the charts' packages.</summary>
+    [Theory]
+    [InlineData("01-mapreduce.html", "crash-before-shuffle")]
+    [InlineData("01-mapreduce.html", "c0fe6ba6")]
+    [InlineData("03-gfs.html", "e148d5b0")]
+    public async Task A_cell_that_draws_or_follows_a_ready_made_chart_starts_its_worker_once(string page, string id)
+    {
+        await using var open = await OpenAsync(page);
+        await open.Page.EvaluateAsync("""
+            window.endedWorkers = 0;
+            addEventListener("workbook:restart", () => window.endedWorkers++);
+            """);
+        var cell = await CellOnPage.OpenAsync(open.Page, id);
+
+        await cell.WriteAsync($"// An edit.\n{await cell.Code.TextContentAsync()}");
+        await cell.Run.ClickAsync();
+
+        await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
+        Assert.Equal(0, await open.Page.EvaluateAsync<int>("endedWorkers"));
+        Assert.Empty(open.Complaints);
+    }
+
     /// <summary>
     /// Pages, and the number of such cells. The usual pages have every package that a cell names.
     /// The rest have only another chart of Plotly.NET, which takes long to start.

@@ -77,8 +77,8 @@ export const warmUp = (function warmUp() {
     // Run goes on to the plots that use this cell.
     const users = cellResults.listCellsBelow(cell)
       .filter(user => cellResults.listInputs(user).includes(cellText.number(cell)));
-    const cellsToRun = [cell, ...users].flatMap(user => [user, ...cellResults.listInputs(user).map(cellText.cellAt)]);
-    if (cellsToRun.some(someCell => /\bChart\./.test(cellText.published(someCell)))) requestSample(chartSample);
+    const cellsToRun = [cell, ...users].flatMap(user => [cellText.number(user), ...cellResults.listInputs(user)]);
+    if (cellsToRun.some(cellText.hasPublishedChart)) requestSample(chartSample);
   }
 
   // A protocol warms the compiler with its own check (protocol.js).

@@ -24,6 +24,7 @@ export const cellText = (function cellText() {
     // `switched` is the code with a line struck out, which runs in place of the text.
     return {
       cell, code, published, nodes: [...code.childNodes], text: published, switched: null,
+      hasPublishedChart: cell.querySelector("figure.figure") !== null,
       stored: null, timer: 0, due: [], versionedAt: 0, isOwn: false,
     };
   });
@@ -111,6 +112,7 @@ export const cellText = (function cellText() {
     publishedSources: () => states.map(state => state.cell.hasAttribute("data-inert") ? "" : state.published),
     number: cell => states.indexOf(stateOf(cell)),
     cellAt: number => states[number].cell,
+    hasPublishedChart: number => states[number]?.hasPublishedChart ?? false,
     code: cell => stateOf(cell).code,
     text: cell => stateOf(cell).text,
     published: cell => stateOf(cell).published,
