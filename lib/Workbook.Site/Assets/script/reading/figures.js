@@ -104,7 +104,7 @@ function createFigureDrawer() {
     const availableWidth = paperWidth ?? (figure.clientWidth || innerWidth);
     const isNarrow = availableWidth < 520;
     const xAxisNames = Object.keys(layout).filter(name => name.startsWith("xaxis"));
-    const columnCount = new Set(xAxisNames.map(name => String(layout[name].domain))).size;
+    const columnCount = layout.grid?.columns ?? new Set(xAxisNames.map(name => String(layout[name].domain))).size;
     const legendLines = data.filter(trace => trace.name && trace.showlegend !== false).length;
     if (isNarrow) adaptToPhone(plot, pageLayout, { columnCount, legendLines, hasTemplate });
     for (const [path, value] of Object.entries(readThemeSettings())) setAtPath(pageLayout, path.split("."), value);

@@ -120,7 +120,6 @@ public static class Throughput
             .Curve("chain", UpdatePercentages, chainRates)
             .Curve("primary/backup", UpdatePercentages, primaryBackupRates)
             .Curve("weak chain", UpdatePercentages, weakRates)
-            .Note("chain", 15, "15 % updates")
             .WithQuotedNumber(
                 "share of updates above which the chain beats the weak chain", paper: 15, crossover, "%");
 
