@@ -8,6 +8,10 @@ namespace Workbook.Bitcoin;
 /// It is a base-256 floating-point number: the first byte is the target's length in bytes, and the
 /// other three are its leading digits.
 /// </summary>
+/// <remarks>
+/// We don't use NBitcoin's <c>Target</c>, because it accepts invalid values: <c>0x1d80ffff</c> is
+/// negative, and <c>0xff123456</c> is too large.
+/// </remarks>
 /// <param name="Bits">The four bytes as a number: <c>0x1d00ffff</c> in the first block.</param>
 [TypeFormatterSource]
 public readonly record struct CompactTarget(uint Bits) : IDisplay
