@@ -3,13 +3,13 @@ namespace Workbook.Draw;
 /// <summary>Replays in words.</summary>
 internal static class ReplayAlt
 {
-    public static string Of(Replay replay) => FigureAlt.EndSentence(replay.Title) + " " + DescribeRun(replay);
+    public static string Of(Replay replay) => Words.EndSentence(replay.Title) + " " + DescribeRun(replay);
 
     public static string Of(ReplayPair pair) => string.Join(
         ' ',
-        FigureAlt.EndSentence(pair.Title),
-        $"Two runs side by side. {FigureAlt.EndSentence(pair.Left.Name)} {DescribeRun(pair.Left.Run)}",
-        $"{FigureAlt.EndSentence(pair.Right.Name)} {DescribeRun(pair.Right.Run)}",
+        Words.EndSentence(pair.Title),
+        $"Two runs side by side. {Words.EndSentence(pair.Left.Name)} {DescribeRun(pair.Left.Run)}",
+        $"{Words.EndSentence(pair.Right.Name)} {DescribeRun(pair.Right.Run)}",
         DescribeDifference(pair));
 
     /// <summary>The first and the last value of each field.</summary>

@@ -9,7 +9,7 @@ internal static class SpaceTimeAlt
 
     public static string Of(SpaceTimeDiagram diagram, SpaceTimeWindow window)
     {
-        var text = new StringBuilder($"{FigureAlt.EndSentence(diagram.Title)} ");
+        var text = new StringBuilder($"{Words.EndSentence(diagram.Title)} ");
         text.Append($"Space-time diagram of {Words.Count(window.Nodes.Count, "node")} ({Words.List(window.Nodes)}) ");
         text.Append($"from {Words.Time(window.From)} to {Words.Time(window.To)}: ");
 
