@@ -43,9 +43,20 @@ public sealed class ChartLabelTests
     [Fact]
     public void A_label_at_zero_is_left_out_as_its_point_is()
     {
-        var layout = UseLogAxes(CreateLine()).WithMark(0, "here").ToJsonObject()["layout"]!;
+        var chart = UseLogAxes(CreateLine()).WithMark(0, "here").WithNote(10, 0, "here");
 
-        Assert.False((bool)layout["annotations"]![0]!["visible"]!);
+        var layout = chart.ToJsonObject()["layout"]!;
+        Assert.Equal(false, (bool?)layout["annotations"]![0]!["visible"]);
+        Assert.Equal(false, (bool?)layout["shapes"]![0]!["visible"]);
+        Assert.DoesNotContain("here", chart.Alt);
+    }
+
+    [Fact]
+    public void A_band_from_zero_begins_with_the_data()
+    {
+        var band = UseLogAxes(CreateLine()).WithBand(0, 50, "here").ToJsonObject()["layout"]!["shapes"]![0]!;
+
+        Assert.Equal((1, 50), ((double)band["x0"]!, (double)band["x1"]!));
     }
 
     private static GenericChart CreateLine() => Chart.Line([1, 1000], [1, 100]);

@@ -21,6 +21,9 @@ internal sealed partial class ChartReader(JsonNode? chart)
     public static IEnumerable<JsonObject> ListVisible(JsonNode? items) =>
         (items as JsonArray ?? []).OfType<JsonObject>().Where(item => $"{item["visible"]}" is "" or "true");
 
+    public static double? ReadNumber(JsonNode? node) =>
+        node is JsonValue value && value.TryGetValue(out double number) ? number : null;
+
     /// <summary>plotly.js knows a few tags and entities. It shows all others as they are.</summary>
     public static string ToPlainText(string? text) => MarkupPattern().Replace(text ?? "", markup =>
         markup.Groups["tag"].Value.ToLowerInvariant() switch
@@ -148,9 +151,6 @@ internal sealed partial class ChartReader(JsonNode? chart)
         ReadNumber(key) is { } place ? new(null, place, ReadNumber(value)) : new($"{key}", null, ReadNumber(value));
 
     private static bool IsGap(JsonNode? node) => ReadNumber(node) is null && $"{node}" is "" or "NaN";
-
-    private static double? ReadNumber(JsonNode? node) =>
-        node is JsonValue value && value.TryGetValue(out double number) ? number : null;
 
     /// <summary>Attributes that move no point, unlike <c>base</c> or <c>stackgroup</c>.</summary>
     [GeneratedRegex("^([xy](axis)?|type|mode|orientation|name|meta|visible|showlegend|marker|line|width|opacity"

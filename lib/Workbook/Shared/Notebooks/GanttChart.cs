@@ -13,6 +13,9 @@ internal static class GanttChart
     private const int MinHeight = 300;
     private const int MaxHeight = 600;
 
+    /// <summary>With more bars in a row, their outlines would cover their colors.</summary>
+    private const int MaxOutlinedBars = 100;
+
     public static GenericChart Draw(List<GanttBar> bars, IEnumerable<string> firstRows)
     {
         bars.ForEach(Validate);
@@ -22,7 +25,10 @@ internal static class GanttChart
         // The range shows rows without bars too, and puts the first row at the top.
         var yaxis = new { type = "category", categoryarray = rows, range = new[] { rows.Length - 0.4, -0.6 } };
         var height = Math.Clamp(FrameHeight + RowHeight * rows.Length, MinHeight, MaxHeight);
-        var kinds = bars.GroupBy(bar => bar.Kind).Select(DrawKind).DefaultIfEmpty(Chart.Bar<double, string>([], []));
+        var isCrowded = bars.CountBy(bar => bar.Row).Any(row => row.Value > MaxOutlinedBars);
+        var kinds = bars.GroupBy(bar => bar.Kind)
+            .Select((kind, index) => DrawKind(kind, index, outlineWidth: isCrowded ? 0 : 0.5))
+            .DefaultIfEmpty(Chart.Bar<double, string>([], []));
         return Chart.Combine(kinds)
             .WithAxisTitles("time (s)", "")
             .WithLayoutStyle(new { barmode = "overlay", yaxis, height });
@@ -36,7 +42,7 @@ internal static class GanttChart
                 + "give two finite times, with the earlier one first.");
     }
 
-    private static GenericChart DrawKind(IGrouping<string, GanttBar> kind, int index)
+    private static GenericChart DrawKind(IGrouping<string, GanttBar> kind, int index, double outlineWidth)
     {
         var lengths = kind.Select(bar => bar.End - bar.Start);
         return Chart.Bar(lengths, kind.Select(bar => bar.Row), kind.Key).WithTraceStyle(new
@@ -51,7 +57,7 @@ internal static class GanttChart
             {
                 color = Palette.Color(kind.First().Hue ?? index),
                 pattern = new { shape = kind.All(bar => bar.IsHatched) ? "/" : "" },
-                line = new { color = "rgba(0,0,0,0.5)", width = 0.5 },
+                line = new { color = "rgba(0,0,0,0.5)", width = outlineWidth },
             },
         });
     }
