@@ -38,6 +38,8 @@ internal static class PageAccess
     /// </summary>
     private static async Task<string[]> RunAsync(IPage page, string[]? rules)
     {
+        // A text that is still fading in has too little contrast.
+        await page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
         if (!await page.EvaluateAsync<bool>("'axe' in window")) await page.EvaluateAsync(Axe);
         return await page.EvaluateAsync<string[]>("""
             async rules => {
