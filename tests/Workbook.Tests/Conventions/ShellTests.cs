@@ -36,7 +36,29 @@ public sealed partial class ShellTests
         Assert.Equal(unix, powerShell);
 
         Task<string[]> EchoAsync(string shell, string echo, string shortcut) => RunAsync(shell, string.Join(
-            '\n', [echo, guide.Single(line => line.StartsWith(shortcut, StringComparison.Ordinal)), .. commands]));
+            '\n', [echo, guide.Single(line => line.Contains(shortcut, StringComparison.Ordinal)), .. commands]));
+    }
+
+    [Theory]
+    [InlineData("sh", "alias workbook=")]
+    [InlineData("pwsh", "function workbook ")]
+    public async Task The_shortcut_of_README_works_in_another_folder_and_for_a_clone_with_an_odd_name(
+        string shell, string shortcut)
+    {
+        Assert.SkipWhen(
+            OperatingSystem.IsWindows() || await RunAsync("sh", "command -v pwsh || true") is [], "There is no pwsh.");
+        var line = Repository.Lines("README.md").Single(line => line.Text.Contains(shortcut)).Text;
+        Assert.Contains(line, Repository.Text("data/guides/commands.md"));
+
+        var output = await RunAsync(shell, $"""
+            ln -s "{Repository.Root}" "O'Brien, 课程"
+            cd "O'Brien, 课程"
+            {line}
+            cd ..
+            workbook --help
+            """);
+
+        Assert.Contains(output, text => text.Contains("render"));
     }
 
     [Fact]
@@ -97,7 +119,7 @@ public sealed partial class ShellTests
         string[] arguments = shell == "pwsh" ? ["-NoProfile", "-Command", script] : ["-c", script];
         var output = await Dotnet.RunAsync(shell, folder.FullName, arguments, exitCode: 0);
         folder.Delete(recursive: true);
-        return output.Split('\n')[..^1];
+        return output.Replace(folder.Name, "folder").Split('\n')[..^1];
     }
 
     private static IEnumerable<(string Text, bool IsForOneSystem)> Commands(string markdown)
