@@ -61,7 +61,7 @@ internal static class ToolBundle
             File.WriteAllText(Path.Combine(stateFolder, ".gitignore"), "*\n");
             foreach (var oldVersion in Directory.GetDirectories(stateFolder, "tool-*").Except([home]))
                 BusyFiles.Discard(oldVersion);
-            BusyFiles.MoveFolder(temporaryFolder, home);
+            BrowserProgram.MoveIntoPlace(temporaryFolder, home, program);
             return home;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
