@@ -25,9 +25,6 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     /// <summary>One sentence if it has markup that is not supported; otherwise null.</summary>
     public FileWarning? MarkupWarning { get; init; }
 
-    /// <summary>The minutes that a reader needs for its main path.</summary>
-    public int Minutes { get; init; }
-
     /// <summary>The part of its title before the colon: <c>Raft</c>.</summary>
     public string Topic => Title.Split(':')[0];
 

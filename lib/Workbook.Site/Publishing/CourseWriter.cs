@@ -61,7 +61,7 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         CancellationToken cancellationToken)
     {
         var searchRecords = new List<SearchRecord>();
-        var cardsKey = string.Join('\n', site.Lectures.Select(card => $"{card.Minutes} {card.Summary}"));
+        var cardsKey = string.Join('\n', site.Lectures.Select(card => card.Summary));
         foreach (var page in Pages.Prepend(CoursePage.First).Append(CoursePage.License))
         {
             cancellationToken.ThrowIfCancellationRequested();

@@ -8,8 +8,9 @@ namespace Workbook.Site.Tests.Conventions;
 internal static class LectureRules
 {
     private const string SummaryTitle = "What you now know";
+    private const string TestTitle = "Test yourself";
 
-    private static readonly string[] Ending = [SummaryTitle, MainPath.TestTitle, MainPath.ExtrasTitle];
+    private static readonly string[] Ending = [SummaryTitle, TestTitle, MainPath.ExtrasTitle];
 
     /// <summary>One sentence for each rule that a lecture breaks.</summary>
     public static IEnumerable<string> Broken(Notebook lecture) =>
@@ -18,11 +19,13 @@ internal static class LectureRules
     /// <summary>A sentence if a lecture's main path does not end with its questions.</summary>
     public static IEnumerable<string> Untested(Notebook lecture)
     {
-        var test = MainPath.Of(lecture.Cells).SkipWhile(cell => !MainPath.BeginsTest(cell)).ToList();
+        var test = MainPath.Of(lecture.Cells)
+            .SkipWhile(cell => !MainPath.ListHeadings(cell).Contains((MainPath.SectionLevel, TestTitle)))
+            .ToList();
         var proposals = lecture.Cells.Where(cell => cell.Source.Contains("Proposals.For(", StringComparison.Ordinal));
         var lacksExercise = lecture.Name != "00-start" && !test.Any(cell => cell.HasTag(CellTag.Exercise));
         if (lacksExercise || proposals.Except(test).Any())
-            yield return $"{lecture.Name}: put its proposals and one exercise under “{MainPath.TestTitle}”.";
+            yield return $"{lecture.Name}: put its proposals and one exercise under “{TestTitle}”.";
     }
 
     private static IEnumerable<string> CheckSections(Notebook lecture)

@@ -31,9 +31,6 @@ internal static partial class Folds
         };
     }
 
-    /// <summary>The part of a text that is outside its <c>details</c> elements.</summary>
-    public static string RemoveDetails(string markdown) => AnyDetailsRegex().Replace(markdown, "");
-
     /// <summary>
     /// A text without the <c>details</c> element around all of it. A solution has one for editors,
     /// and the page has a fold of its own.
@@ -83,9 +80,6 @@ internal static partial class Folds
 
     [GeneratedRegex(@"(?s)\A<details>\s*<summary>(?>(?<summary>.*?)</summary>(?<body>.*?)</details>)\s*\z")]
     private static partial Regex DetailsRegex();
-
-    [GeneratedRegex("(?s)<details>.*?</details>")]
-    private static partial Regex AnyDetailsRegex();
 
     [GeneratedRegex("(?<=#r \"nuget: )[^,\"]+")]
     private static partial Regex PackageRegex();

@@ -10,12 +10,6 @@ namespace Workbook.Site.Pages;
 /// <summary>Makes a <see cref="LecturePage"/> of a notebook and its run.</summary>
 public static partial class LectureReader
 {
-    private const int WordsPerSecond = 3;
-    private const int SecondsPerPrediction = 30;
-    private const int SecondsPerCodeCell = 40;
-    private const int SecondsPerExercise = 360;
-    private const int MinutesPerStep = 5;
-
     private static readonly string[] StyleTags = [CellTag.Exercise, CellTag.Ecosystem, CellTag.OwnMachine];
 
     /// <summary>Makes a notebook's card.</summary>
@@ -33,7 +27,6 @@ public static partial class LectureReader
             notebook.Name, title ?? ChooseTitle(notebook), summary ?? "", codeCells, Failures: 0, HasFigure: false)
         {
             HasQuestion = predictions.Any(cell => Prediction.Of(cell).Answer is not null),
-            Minutes = EstimateMinutes(notebook),
         };
         return WithRun(card, run);
     }
@@ -56,29 +49,6 @@ public static partial class LectureReader
 
     private static IEnumerable<Cell> ListVisibleCells(Notebook notebook) =>
         notebook.Cells.Where(cell => !cell.HasTag(CellTag.RemoveCell));
-
-    /// <summary>
-    /// The reading time, in steps of five minutes. Folded parts and "Test yourself" don't count.
-    /// </summary>
-    private static int EstimateMinutes(Notebook notebook)
-    {
-        var cells = MainPath.Of(ListVisibleCells(notebook))
-            .TakeWhile(cell => !MainPath.BeginsTest(cell))
-            .Where(cell => !cell.HasTag(CellTag.Solution, CellTag.HideCell))
-            .ToList();
-        var texts = cells.Where(cell => cell.Kind == CellKind.Markdown)
-            .Select(cell => Prediction.IsPrediction(cell) ? cell.Source : Folds.RemoveDetails(cell.Source));
-        var words = texts.Sum(text => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
-        var codeCells = cells.Count(cell => cell.Kind == CellKind.Code && !SetupLines.IsOnlySetup(cell.Source));
-        var exercises = cells.Count(cell => cell.Kind == CellKind.Markdown && KindOf(cell) == CellTag.Exercise);
-
-        var seconds = words / WordsPerSecond
-            + SecondsPerCodeCell * codeCells
-            + SecondsPerPrediction * cells.Count(Prediction.IsPrediction)
-            + SecondsPerExercise * exercises;
-        var steps = (int)Math.Round(seconds / (60.0 * MinutesPerStep));
-        return Math.Max(1, steps) * MinutesPerStep;
-    }
 
     /// <summary>Whether a value that was shown is drawn with plotly.js.</summary>
     internal static bool HasFigure(IReadOnlyDictionary<string, string> display) =>

@@ -9,9 +9,6 @@ namespace Workbook.Site.Pages;
 /// </summary>
 internal static partial class MainPath
 {
-    /// <summary>The title of the section with the questions at the main path's end.</summary>
-    public const string TestTitle = "Test yourself";
-
     /// <summary>The title of the section with the extras.</summary>
     public const string ExtrasTitle = "Going further";
 
@@ -20,9 +17,6 @@ internal static partial class MainPath
 
     /// <summary>The heading level of an extra.</summary>
     public const int FoldLevel = 3;
-
-    /// <summary>Whether a cell has the heading "Test yourself".</summary>
-    public static bool BeginsTest(Cell cell) => ListHeadings(cell).Contains((SectionLevel, TestTitle));
 
     /// <summary>Whether a block has the heading "Going further".</summary>
     public static bool BeginsExtras(PageBlock block) =>

@@ -42,16 +42,6 @@ public sealed class FoldTests
     public void A_heading_does_not_cut_a_fold_in_two() =>
         Assert.Equal(2, Page(Text("<details><summary>A</summary>\n\n### B\n\nC\n\n</details>\n\n## D")).Blocks.Count);
 
-    [Fact]
-    public void The_reading_time_counts_only_the_main_path()
-    {
-        var tenMinutes = string.Join(' ', Enumerable.Repeat("word", 1800));
-
-        var page = Page(Text(tenMinutes), Text(tenMinutes, Hide), Text($"<details>\n\n{tenMinutes}\n\n</details>"));
-
-        Assert.Equal(10, page.Card.Minutes);
-    }
-
     private static LecturePage Page(params Cell[] cells)
     {
         var notebook = new Notebook("01-n.ipynb", cells);

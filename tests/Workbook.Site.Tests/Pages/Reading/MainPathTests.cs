@@ -52,14 +52,6 @@ public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLec
             [_, DeeperBlock { HasFailure: false }, DeeperBlock { HasFailure: true }]);
 
     [Fact]
-    public void The_reading_time_ends_with_the_main_path()
-    {
-        var tenMinutes = Text(string.Join(' ', Enumerable.Repeat("word", 1800)));
-
-        Assert.Equal(10, Page(tenMinutes, Extras, Text("### More"), tenMinutes with { Id = "again" }).Card.Minutes);
-    }
-
-    [Fact]
     public async Task The_contents_open_a_section_every_time()
     {
         await using var open = await OpenAsync();
