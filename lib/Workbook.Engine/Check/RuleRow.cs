@@ -23,6 +23,11 @@ internal sealed partial class RuleRow
         _overviewHtml = StoryOverview.RenderHtml(story);
     }
 
+    /// <summary>Null, unless the row's picture and its seed belong to different runs.</summary>
+    private string? Caveat => _finding is { ScriptedStory: not null, ReproCode: not null }
+        ? "This story is scripted. A random run also fails without the rule, perhaps in another way."
+        : null;
+
     /// <summary>Turns <c>PersistVote</c> into <c>Persist vote</c>.</summary>
     public static string FormatName(RuleFinding finding)
     {
@@ -46,13 +51,13 @@ internal sealed partial class RuleRow
         var isIdentifier = !_finding.Rule.Contains(' ');
         var code = isIdentifier ? $" <small><code>{HtmlEncode(_finding.Rule)}</code></small>" : "";
         var body = RenderBody();
-        var reproHtml = _finding.ReproCode is { } line
-            ? $"<br>To repeat that run: <code>{HtmlEncode(line)}</code>"
-            : "";
+        var subtitle = $"{Caveat} {FormatSubtitle(_finding)}".TrimStart();
+        var run = Caveat is null ? "that run" : "the random run";
+        var reproHtml = _finding.ReproCode is { } line ? $"<br>To repeat {run}: <code>{HtmlEncode(line)}</code>" : "";
         return $"""
             <details class="wb-rule"><summary><span>{HtmlEncode(FormatName(_finding))}{code}</span>
             <span><span class="wb-without">Without it: </span>{HtmlEncode(DescribeHarm(_finding))}</span></summary>
-            {body}<small>{HtmlEncode(FormatSubtitle(_finding))}{reproHtml}</small></details>
+            {body}<small>{HtmlEncode(subtitle)}{reproHtml}</small></details>
             """;
     }
 
@@ -73,6 +78,7 @@ internal sealed partial class RuleRow
         ["faults"] = _finding.Faults,
         ["seen"] = _finding.Observed,
         ["repeat"] = _finding.ReproCode,
+        ["caveat"] = Caveat,
         ["headline"] = _headline,
         ["picture"] = _storyHtml,
         ["overview"] = _overviewHtml,

@@ -171,6 +171,9 @@ public sealed partial class RuleFindingTests
         Assert.Contains(rows, row => row is { ScriptedStory: not null, ReproCode: not null });
         Assert.All(
             rows.Where(row => row.ScriptedStory is not null), row => Assert.DoesNotContain("\"", row.ReproCode ?? ""));
+        var scripted = new RuleRow(rows.First(row => row is { ScriptedStory: not null, ReproCode: not null }));
+        Assert.DoesNotContain("To repeat that run", scripted.ToHtml());
+        Assert.Contains("scripted", $"{scripted.ToFacts()["caveat"]}");
         Assert.True(lines.Count > 15, string.Join('\n', lines));
         Assert.All(lines, line =>
         {

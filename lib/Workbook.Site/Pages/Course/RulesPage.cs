@@ -48,6 +48,9 @@ public sealed record RuleEntry(
     /// </summary>
     public string Headline { get; init; } = "";
 
+    /// <summary>Says that the story and the seed belong to different runs; may be empty.</summary>
+    public string Caveat { get; init; } = "";
+
     /// <summary>The whole story in one picture, as HTML; may be empty.</summary>
     public string Overview { get; init; } = "";
 }
@@ -209,6 +212,7 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
             ReplayedSeed = FormatNumber(replayedSeed),
             PlainName = words.Length > 0 ? words : name,
             Headline = rule.GetText("headline"),
+            Caveat = rule.GetText("caveat"),
             Overview = rule.GetText("overview"),
         };
 
