@@ -27,6 +27,23 @@ public sealed class CheckCommandTests : IDisposable
     }
 
     [Theory]
+    [InlineData("register")]
+    [InlineData("sequential")]
+    public async Task A_no_names_the_line_of_the_call_that_it_blames_among_equal_calls(string model)
+    {
+        (string Function, int Value)[] calls = [("write", 1), ("read", 1), ("write", 2), ("read", 1)];
+        var lines = from call in calls
+                    from type in (string[])["invoke", "ok"]
+                    select $"{{:process 0, :type :{type}, :f :{call.Function}, :value {call.Value}}}";
+        var file = _folder.Write("stale.edn", string.Join('\n', lines));
+
+        var (_, output, _) = await RunAsync("check", file, "--model", model);
+
+        Assert.Contains("\nline 7: ", output);
+        Assert.DoesNotContain("\nline 3: ", output);
+    }
+
+    [Theory]
     [InlineData("|-Wx1--- |-Rx---", "register")]
     [InlineData("|-Wx1-| |-Wx2-|", "register")]
     [InlineData("|-Wx1-| |-Rynil-|", "register")]
