@@ -5,6 +5,28 @@ namespace Workbook.Tests.Spark;
 /// <summary>Sums that tasks add to, and that the program reads.</summary>
 public sealed class AccumulatorTests
 {
+    /// <summary>With 100 partitions, only the sum across them overflows.</summary>
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(100, false)]
+    [InlineData(1, true)]
+    [InlineData(100, true)]
+    public void No_sum_wraps_around(int partitions, bool isSimulated)
+    {
+        var spark = isSimulated ? new SparkCluster().Context : SparkInputs.Context();
+        var numbers = spark.Range(0, 100, partitions).Map(_ => int.MaxValue / 10);
+        var total = spark.Accumulator(0);
+        var adding = numbers.Map(number =>
+        {
+            total.Add(number);
+            return number;
+        });
+
+        Assert.Contains("too large", Assert.Throws<SparkException>(() => numbers.Sum()).Message);
+        Assert.Contains("too large", Assert.Throws<SparkException>(() => (adding.Count(), total.Value)).Message);
+        Assert.Equal(100, numbers.Count());
+    }
+
     [Fact]
     public void An_accumulator_counts_a_partition_once_however_often_it_is_computed()
     {
