@@ -132,11 +132,14 @@ public sealed class RealServerTests : IAsyncLifetime
                 zk.stop()
             threads = [threading.Thread(target=work, args=(str(n),)) for n in range(3)]
             [t.start() for t in threads]; [t.join() for t in threads]
-            print(len(taken), taken[0::2] == taken[1::2])
+            zk = KazooClient(sys.argv[1]); zk.start(15)
+            print(len(taken), taken[0::2] == taken[1::2], zk.exists("/lock").cversion)
+            zk.stop()
             """;
         Assert.SkipUnless(
             await Run("import kazoo") == "", "There is no kazoo on this machine (Debian: python3-kazoo).");
-        Assert.Equal("6 True", await Run(program));
+        // The last number counts three creations and three deletions under the lock.
+        Assert.Equal("6 True 6", await Run(program));
 
         async Task<string> Run(string code)
         {
