@@ -64,6 +64,14 @@ public sealed class SpaceTimeDiagramTests
     }
 
     [Fact]
+    public void The_legend_explains_no_band_that_ends_where_the_picture_begins()
+    {
+        var svg = XElement.Parse((Story() with { From = Ms(100) }).ToSvg());
+
+        Assert.DoesNotContain(svg.Descendants(), part => Class(part) == "wb-st-legend" && part.Value == "down");
+    }
+
+    [Fact]
     public void Each_fate_of_a_message_has_its_own_look()
     {
         var svg = XElement.Parse(Story().ToSvg());

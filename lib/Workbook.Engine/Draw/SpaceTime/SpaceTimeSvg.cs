@@ -248,9 +248,11 @@ internal sealed partial class SpaceTimeSvg
 
     private IEnumerable<(object?[] Sample, string Text)> ListLaneLegendEntries()
     {
-        if (_window.StateSpans.Any(span => span.Kind == StateSpanKind.Crashed))
+        // A fault that ends where the window begins has no band.
+        var bands = _window.StateSpans.Where(span => span.To != _window.From).ToList();
+        if (bands.Exists(span => span.Kind == StateSpanKind.Crashed))
             yield return ([Svg.Rect("wb-st-dead", 0, -11, 26, 14), Svg.Line("wb-st-down", 13, -11, 13, 3)], "down");
-        if (_window.StateSpans.Any(span => span.Kind == StateSpanKind.Partitioned))
+        if (bands.Exists(span => span.Kind == StateSpanKind.Partitioned))
             yield return ([Svg.Rect("wb-st-apart", 0, -11, 26, 14)], "cut off");
         if (_window.Marks.Any(mark => mark.Kind == MarkKind.Fatal))
             yield return ([Svg.Circle("wb-st-ring", 13, -4, radius: 8)], "here it went wrong");
