@@ -214,16 +214,16 @@ public sealed partial class RenderedSiteTests
 
     [Theory]
     [InlineData("Test your Go Raft", "your Go Raft")]
-    [InlineData("For students", "Studying")]
-    [InlineData("For instructors", "Teaching")]
-    [InlineData("Test your protocol", "Testing your own protocol")]
-    [InlineData("Contribute", "Architecture")]
+    [InlineData("Studying", "Studying")]
+    [InlineData("Teaching", "Teaching")]
+    [InlineData("Testing your own protocol", "Testing your own protocol")]
+    [InlineData("Architecture", "Architecture")]
     [InlineData("中文简介", "中文简介")]
     public async Task Each_kind_of_reader_has_a_link_to_begin_with(string reader, string heading)
     {
         await using var open = await VisitFirstPageAsync(1366, 650);
 
-        await open.FollowAsync($"nav.more-links a:has-text('{reader}')");
+        await open.FollowAsync($".more-links a:has-text('{reader}')");
 
         await Assertions.Expect(open.Page.Locator($"main :is(h1, h2):has-text('{heading}')").First)
             .ToBeInViewportAsync();
