@@ -2,7 +2,7 @@ import { cellEditor } from "../editor/cell-editor.js";
 import { cellProblems } from "../cells/cell-problems.js";
 import { cellText } from "../storage/cell-text.js";
 import { downloadMeter } from "../loading/download-views.js";
-import { element, isRendered, writeText } from "../element.js";
+import { element, writeText } from "../element.js";
 import { finishExercise } from "./exercises.js";
 import { liveChecks } from "./live-checks.js";
 import { pagePlan } from "../cells/page-plan.js";
@@ -174,15 +174,15 @@ import { warmUp } from "../cells/warm-up.js";
     }
     button.onclick = async () => {
       const { skeleton } = await band.load();
-      const opener = cell.querySelector(".open-workbench");
-      if (!isBegun()) {
+      const wasBegun = isBegun();
+      if (!wasBegun) {
         band.clearResult();
         cellText.write(cell, skeleton, "before “Write it yourself”");
-        // A phone has no workbench, so its reader first reads the task where it is.
-        if (!isRendered(opener)) return;
       }
-      if (isRendered(opener)) opener.click();
-      else band.root.scrollIntoView({ behavior: "instant" });
+      const staysInText = cell.dispatchEvent(new Event("workbook:start-writing", { cancelable: true }));
+      // A phone has no workbench, so its reader first reads the task where it is.
+      if (staysInText && !wasBegun) return;
+      if (staysInText) band.root.scrollIntoView({ behavior: "instant" });
       const field = cellProblems.focus(cell);
       const start = field.text().indexOf(emptyMethodComment);
       if (start >= 0) field.select(start, start + emptyMethodComment.length);

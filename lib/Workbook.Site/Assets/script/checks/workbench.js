@@ -73,12 +73,20 @@ import { cellRuns } from "../cells/running.js";
   for (const [view, name] of namesByView) viewTabs.append(createButton(name, () => chooseView(view)));
   document.body.append(root);
   partTabs.hidden = parts.length < 2 && Boolean(parts[0].dataset.judges);
-  for (const cell of [...codeCells, ...parts.filter(part => !part.dataset.judges)]) {
+  const labCodeCells = codeCells.filter(cell => !cell.closest(".protocol"));
+  for (const cell of [...labCodeCells, ...parts.filter(part => !part.dataset.judges)]) {
     const openButton =
       createButton("Open the workbench", () => enterFromText(cell, openButton), { class: "open-workbench" });
     cell.querySelector(".run-bar .run")?.after(openButton);
   }
-  const labCodeCells = codeCells.filter(cell => !cell.closest(".protocol"));
+  // A lecture's button is "Start writing". A canceled event tells it that the workbench is open.
+  for (const cell of codeCells) {
+    cell.addEventListener("workbook:start-writing", event => {
+      if (!isWide.matches) return;
+      event.preventDefault();
+      enterFromText(cell, cell.querySelector(".run"));
+    });
+  }
   for (const cell of labCodeCells) {
     cell.querySelector(".run-bar")?.append(element("span", { class: "no-workbench" },
       "Write your code here, and run the tests below. A wider window can show both side by side."));
