@@ -66,7 +66,7 @@ public sealed class SpaceTimeDiagramTests
     [Fact]
     public void The_legend_explains_no_band_that_ends_where_the_picture_begins()
     {
-        var svg = XElement.Parse((Story() with { From = Ms(100) }).ToSvg());
+        var svg = XElement.Parse(Story().Between(Ms(100), Ms(120)).ToSvg());
 
         Assert.DoesNotContain(svg.Descendants(), part => Class(part) == "wb-st-legend" && part.Value == "down");
     }

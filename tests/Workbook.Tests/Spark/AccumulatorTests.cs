@@ -1,4 +1,5 @@
 using Workbook.Spark;
+using Workbook.Spark.Cluster;
 
 namespace Workbook.Tests.Spark;
 
@@ -13,7 +14,7 @@ public sealed class AccumulatorTests
     [InlineData(100, true)]
     public void No_sum_wraps_around(int partitions, bool isSimulated)
     {
-        var spark = isSimulated ? new SparkCluster().Context : SparkInputs.Context();
+        var spark = isSimulated ? new SparkContext(new SparkCluster(workers: 3)) : SparkInputs.Context();
         var numbers = spark.Range(0, 100, partitions).Map(_ => int.MaxValue / 10);
         var total = spark.Accumulator(0);
         var adding = numbers.Map(number =>
