@@ -25,9 +25,12 @@ internal sealed partial record Contestant(
     public static string Folder { get; } = Path.Combine(AppContext.BaseDirectory, "peers");
 
     public static Contestant DuckDb { get; } = new(
-        (input, output) => ["node", "duckdb.js", input, output],
+        (input, output) => ["node", "duckdb.js", "best", input, output],
         "npm install --no-audit --no-fund",
         "DuckDB is left out, because `npm install` failed: install Node.js 20 or later, and connect to the network.");
+
+    public static Contestant ObviousDuckDb { get; } =
+        DuckDb with { CreateCommand = (input, output) => ["node", "duckdb.js", "obvious", input, output] };
 
     public static Contestant Igraph { get; } = new(
         (input, output) => ["python3", "ranks.py", input, output],

@@ -16,7 +16,9 @@ internal static class Contests
     public static IEnumerable<Contest> CreateAll()
     {
         yield return CountWords("10 MB of *Moby-Dick*", input => RepeatBook(input, bytes: 10_000_000), runs: 3);
-        yield return CountWords("100 MB of *Moby-Dick*", input => RepeatBook(input, bytes: 100_000_000), runs: 1);
+        var largeBook = CountWords("100 MB of *Moby-Dick*", input => RepeatBook(input, bytes: 100_000_000), runs: 1);
+        yield return largeBook;
+        yield return largeBook with { Peer = Contestant.ObviousDuckDb };
         yield return CountWords("100 MB of random words", input => ZipfText.Write(input, bytes: 100_000_000), runs: 1);
         yield return Replicate(writes: 1_000, runs: 3);
         yield return Replicate(writes: 10_000, runs: 1);
