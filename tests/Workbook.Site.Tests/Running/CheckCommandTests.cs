@@ -27,20 +27,21 @@ public sealed class CheckCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("register")]
-    [InlineData("sequential")]
-    public async Task A_no_names_the_line_of_the_call_that_it_blames_among_equal_calls(string model)
+    [InlineData("register", "write 1, read 1, write 2, read 1", 7, 3)]
+    [InlineData("sequential", "write 1, read 1, write 2, read 1", 7, 3)]
+    [InlineData("queue", "enqueue 1, dequeue 1, enqueue 2, dequeue 2, dequeue 1", 3, 7)]
+    public async Task A_no_names_the_lines_of_the_calls_that_it_blames_among_equal_calls(
+        string model, string calls, int blamedLine, int innocentLine)
     {
-        (string Function, int Value)[] calls = [("write", 1), ("read", 1), ("write", 2), ("read", 1)];
-        var lines = from call in calls
+        var lines = from call in calls.Split(", ")
                     from type in (string[])["invoke", "ok"]
-                    select $"{{:process 0, :type :{type}, :f :{call.Function}, :value {call.Value}}}";
+                    select $"{{:process 0, :type :{type}, :f :{call.Replace(" ", ", :value ")}}}";
         var file = _folder.Write("stale.edn", string.Join('\n', lines));
 
         var (_, output, _) = await RunAsync("check", file, "--model", model);
 
-        Assert.Contains("\nline 7: ", output);
-        Assert.DoesNotContain("\nline 3: ", output);
+        Assert.Contains($"\nline {blamedLine}: ", output);
+        Assert.DoesNotContain($"\nline {innocentLine}: ", output);
     }
 
     [Theory]
