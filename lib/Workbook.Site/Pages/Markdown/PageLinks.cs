@@ -174,7 +174,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         return isAllowed ? segments : null;
     }
 
-    [GeneratedRegex("""<a [^>]*?href="(?<href>[^"]*)"[^>]*>(?<words>.*?)</a>""", RegexOptions.Singleline)]
+    [GeneratedRegex("""(?i)<a [^>]*?href="(?<href>[^"]*)"[^>]*>(?<words>.*?)</a>""", RegexOptions.Singleline)]
     private static partial Regex LinkRegex();
 
     /// <summary>
