@@ -46,7 +46,8 @@ public sealed partial class ShellTests
         string shell, string shortcut)
     {
         Assert.SkipWhen(
-            OperatingSystem.IsWindows() || await RunAsync("sh", "command -v pwsh || true") is [], "There is no pwsh.");
+            OperatingSystem.IsWindows() || await RunAsync("sh", $"command -v {shell} || true") is [],
+            $"There is no {shell}.");
         var line = Repository.Lines("README.md").Single(line => line.Text.Contains(shortcut)).Text;
         Assert.Contains(line, Repository.Text("data/guides/commands.md"));
 
