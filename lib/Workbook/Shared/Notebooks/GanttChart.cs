@@ -20,7 +20,7 @@ internal static class GanttChart
     {
         bars.ForEach(Validate);
         var naturalOrder = Comparer<string>.Create(Words.CompareNaturally);
-        string[] rows = [.. firstRows.Union(bars.Select(bar => bar.Row).Order(naturalOrder))];
+        string[] rows = [.. firstRows.Union(bars.Select(bar => bar.Row).Distinct().Order(naturalOrder))];
 
         // The range shows rows without bars too, and puts the first row at the top.
         var yaxis = new { type = "category", categoryarray = rows, range = new[] { rows.Length - 0.4, -0.6 } };
