@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Workbook.Cli.Tool;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.IO.Compression;
 using Workbook.Cli.LabProject;
 using Workbook.Cli.Tool;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Commands;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Cli.Commands;
 

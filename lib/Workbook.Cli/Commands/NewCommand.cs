@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Commands;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Workbook.Data;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Publishing;
-using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Publishing;
-using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Workbook.Files;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
+using Workbook.Kernel.Files;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Commands;
 

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
 using Spectre.Console;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
+using Workbook.Site;
 using Workbook.Site.Publishing;
-using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
 
@@ -63,7 +64,7 @@ internal static class RunCommand
             var notebook = NotebookFile.Read(FindNotebook(file));
             if (ownMachine) notebook = notebook.OnOwnMachine();
             RequireCodeToRun(notebook);
-            var paths = RenderOptions.CreatePrivatePaths(Path.GetDirectoryName(notebook.Path)!);
+            var paths = PrivatePaths.Around(Path.GetDirectoryName(notebook.Path)!);
             var result = asJson
                 ? await NotebookRunner.RunAsync(notebook, options, progress: null, cancellationToken)
                 : await RunWithTranscriptAsync(notebook, options, paths, shown, cancellationToken);

@@ -4,10 +4,10 @@ using AngleSharp.Html.Parser;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 using Workbook.Cells;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Mutants;
-using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Cli.Commands;
 

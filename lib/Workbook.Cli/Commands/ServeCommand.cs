@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Serving;
 
 namespace Workbook.Cli.Commands;

@@ -1,6 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Cli.Grading;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Workbook.Files;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Cli.Grading;
 

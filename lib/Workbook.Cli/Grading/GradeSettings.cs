@@ -1,5 +1,5 @@
 using System.Globalization;
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Cli.Grading;
 

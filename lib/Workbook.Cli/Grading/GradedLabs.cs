@@ -2,12 +2,12 @@ using System.Reflection;
 using System.Security.Cryptography;
 using Workbook.Clusters;
 using Workbook.Data;
+using Workbook.Kernel.Notebooks;
 using Workbook.KeyValue;
 using Workbook.Labs;
 using Workbook.Raft;
 using Workbook.ShardedKeyValue;
 using Workbook.Sim;
-using Workbook.Site.Notebooks;
 using Regex = System.Text.RegularExpressions.Regex;
 
 namespace Workbook.Cli.Grading;

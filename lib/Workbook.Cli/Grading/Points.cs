@@ -1,5 +1,5 @@
 using System.Globalization;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Grading;
 

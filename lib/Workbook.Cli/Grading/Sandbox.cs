@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Security.Cryptography;
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Cli.Grading;
 

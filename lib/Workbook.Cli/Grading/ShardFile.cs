@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
+using Workbook.Kernel.Files;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Grading;
 

@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Grading;
 

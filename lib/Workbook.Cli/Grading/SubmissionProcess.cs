@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
-using Workbook.Site.Running;
-using Workbook.Site.Running.Host;
+using Workbook.Kernel.Running;
+using Workbook.Kernel.Running.Host;
 
 namespace Workbook.Cli.Grading;
 

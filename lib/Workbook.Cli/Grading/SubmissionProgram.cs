@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Workbook.Site.Running.Host;
+using Workbook.Kernel.Running.Host;
 
 namespace Workbook.Cli.Grading;
 

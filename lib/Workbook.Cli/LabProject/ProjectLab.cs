@@ -1,8 +1,8 @@
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Workbook.Cells;
 using Workbook.Cli.Grading;
+using Workbook.Kernel.Notebooks;
 using Workbook.Labs;
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Cli.LabProject;
 

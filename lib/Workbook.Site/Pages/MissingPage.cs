@@ -1,5 +1,4 @@
 using System.Net;
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Workbook.Downloads;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;

@@ -2,9 +2,9 @@ using System.Text;
 using System.Text.Json;
 using Workbook.Cells;
 using Workbook.Downloads;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 

@@ -3,7 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;

@@ -1,6 +1,6 @@
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Sources;
 using Workbook.Site.Pages;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 

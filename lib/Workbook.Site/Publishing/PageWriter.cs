@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Workbook.Files;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;

@@ -1,8 +1,9 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Files;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Site.Publishing;
 

@@ -1,5 +1,5 @@
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Site.Publishing;
 
@@ -69,9 +69,6 @@ public sealed record RenderOptions
 
     /// <summary>Receives a sentence that says where edited files of the site have gone.</summary>
     public Action<string>? ReportSetAside { get; init; }
-
-    /// <summary>Hides paths for the repository around a folder, or else for that folder.</summary>
-    public static PrivatePaths CreatePrivatePaths(string folder) => new(RepositoryRoot.FindOrNull(folder) ?? folder);
 }
 
 /// <summary>A person who reads the course while its first render goes on.</summary>

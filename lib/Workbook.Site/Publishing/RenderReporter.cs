@@ -1,4 +1,4 @@
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 
 namespace Workbook.Site.Publishing;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Sources;
 using Workbook.Site.Pages;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Files;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Pages;
-using Workbook.Site.Running;
 
 namespace Workbook.Site.Publishing;
 

@@ -1,5 +1,5 @@
 using System.IO.Enumeration;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Publishing;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Sources;
 using Workbook.Site.Pages;
-using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 

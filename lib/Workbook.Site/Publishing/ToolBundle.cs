@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Workbook.Files;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Files;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Serving;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Serving;

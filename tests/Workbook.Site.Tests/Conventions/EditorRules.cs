@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Tests.Conventions;
 

@@ -1,4 +1,4 @@
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Tests.Notebooks;
 

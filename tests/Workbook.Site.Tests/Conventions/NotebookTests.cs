@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Pages;
 using Workbook.Site.Tests.Running;
 using Xunit;

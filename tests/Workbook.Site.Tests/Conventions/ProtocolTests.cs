@@ -1,6 +1,6 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Xunit;
 
 namespace Workbook.Site.Tests.Conventions;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Workbook.Cli.Grading;
+using Workbook.Kernel.Notebooks;
 using Workbook.Labs;
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Tests.Grading;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 using Workbook.Site.Tests.Running;
 using Xunit;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 using Workbook.Site.Tests.Running;
 using Workbook.Tests.Conventions;
 using Xunit;

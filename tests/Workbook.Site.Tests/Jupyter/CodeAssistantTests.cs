@@ -1,5 +1,5 @@
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Tests.Running;
 using Workbook.Tests.Conventions;
 using Xunit;

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Pages;
 using Xunit;
 

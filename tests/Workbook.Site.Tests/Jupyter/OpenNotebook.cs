@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Workbook.Site.Jupyter;
+using Workbook.Kernel.Jupyter;
 using Workbook.Tests.Conventions;
 using Xunit;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Tests.Running;
 using Xunit;
-using static Workbook.Site.Notebooks.CellOutcome;
+using static Workbook.Kernel.Notebooks.CellOutcome;
 using static Workbook.Site.Tests.Pages.Samples;
 
 namespace Workbook.Site.Tests.Notebooks;

@@ -1,6 +1,6 @@
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Publishing;
-using Workbook.Site.Running;
 using Workbook.Tests.Conventions;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;

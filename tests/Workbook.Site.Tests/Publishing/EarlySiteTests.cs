@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
+using Workbook.Kernel.Files;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Xunit;

@@ -1,3 +1,4 @@
+using Workbook.Kernel.Files;
 using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;

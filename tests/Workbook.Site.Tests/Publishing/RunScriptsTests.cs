@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
 

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Running;

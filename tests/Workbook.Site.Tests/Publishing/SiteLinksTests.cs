@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Serving;
 using Workbook.Site.Tests.Running;
 using Xunit;

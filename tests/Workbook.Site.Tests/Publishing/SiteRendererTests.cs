@@ -1,5 +1,5 @@
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;

@@ -1,7 +1,7 @@
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
-using Workbook.Site.Running;
 using Workbook.Tests.Conventions;
 
 namespace Workbook.Site.Tests.Publishing;

@@ -1,6 +1,6 @@
 using Workbook.Cells;
 using Workbook.Downloads;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;

@@ -1,4 +1,4 @@
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;

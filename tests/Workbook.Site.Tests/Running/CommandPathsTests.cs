@@ -1,5 +1,5 @@
 using CliWrap;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;

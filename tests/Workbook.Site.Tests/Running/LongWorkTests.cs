@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Workbook.Site.Jupyter;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running;
+using Workbook.Kernel.Jupyter;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;

@@ -1,6 +1,6 @@
 using System.IO.Pipelines;
 using System.Text;
-using Workbook.Site.Running;
+using Workbook.Kernel.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;

@@ -4,8 +4,8 @@ using Microsoft.CodeAnalysis.CSharp.Scripting;
 using Microsoft.CodeAnalysis.Scripting;
 using Workbook.Browser;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Running.Host;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running.Host;
 using Workbook.Tests.Conventions;
 using Xunit;
 

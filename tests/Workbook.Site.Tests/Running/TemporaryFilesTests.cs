@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;

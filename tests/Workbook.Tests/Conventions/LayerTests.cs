@@ -84,8 +84,9 @@ public sealed partial class LayerTests
         ["lib/Workbook.Downloads"] = ["Workbook.Engine"],
         ["lib/Workbook"] = ["Workbook.Engine", "Workbook.Mutation", "Workbook.Downloads"],
         ["lib/Workbook.Cells"] = [],
-        ["lib/Workbook.Site"] = ["Workbook.Cells", "Workbook.Engine", "Workbook.Downloads"],
-        ["lib/Workbook.Site/ReadyToRun"] = [],
+        ["lib/Workbook.Kernel"] = ["Workbook.Cells", "Workbook.Engine"],
+        ["lib/Workbook.Site"] = ["Workbook.Kernel", "Workbook.Engine", "Workbook.Downloads"],
+        ["lib/Workbook.Kernel/ReadyToRun"] = [],
         // A program that Workbook.Site builds when it is first wanted, and no part of any other.
         ["lib/Workbook.Browser"] = ["Workbook.Cells", "Workbook.Mutation"],
         ["lib/Workbook.Cli"] = ["Workbook", "Workbook.Site"],

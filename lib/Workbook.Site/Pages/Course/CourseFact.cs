@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 

@@ -2,7 +2,7 @@ using Markdig;
 using Markdig.Renderers;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 

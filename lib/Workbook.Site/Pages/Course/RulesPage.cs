@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 

@@ -1,4 +1,3 @@
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using NUglify;
 using NUglify.Css;
 using NUglify.JavaScript;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Sources;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Sources;
 
 namespace Workbook.Site.Pages;
 

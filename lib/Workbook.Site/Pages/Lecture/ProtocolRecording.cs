@@ -1,6 +1,6 @@
 using System.Net;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 

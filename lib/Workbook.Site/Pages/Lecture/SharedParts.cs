@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Sources;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Sources;
 
 namespace Workbook.Site.Pages;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Workbook.Site.Sources;
+using Workbook.Kernel.Sources;
 
 namespace Workbook.Site.Pages;
 

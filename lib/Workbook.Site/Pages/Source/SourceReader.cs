@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Sources;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Sources;
 
 namespace Workbook.Site.Pages;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 
@@ -24,7 +24,7 @@ internal sealed partial class SymbolNames
         var types = new List<(INamedTypeSymbol Symbol, string Library)>();
         foreach (var assembly in compilation.SourceModule.ReferencedAssemblySymbols)
         {
-            var library = SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation);
+            var library = AssemblyFiles.LibraryOf(assembly.GlobalNamespace, compilation);
             if (library is null || runtimeLibraries.Contains(library)) continue;
 
             // Third-party packages that only come along with a library are skipped, because texts

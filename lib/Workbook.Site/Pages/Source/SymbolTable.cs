@@ -5,7 +5,8 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Workbook.Cells;
-using Workbook.Site.Sources;
+using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Sources;
 
 namespace Workbook.Site.Pages;
 
@@ -42,7 +43,7 @@ internal sealed class SymbolTable(SourceLinks? sources)
         {
             if (!token.IsKind(SyntaxKind.IdentifierToken) || SymbolOf(token, model) is not { } symbol) continue;
 
-            var mark = MarkSymbol(symbol, LibraryOf(symbol, model.Compilation));
+            var mark = MarkSymbol(symbol, AssemblyFiles.LibraryOf(symbol, model.Compilation));
             if (mark is not null) marks[token.SpanStart] = mark;
         }
 
@@ -64,14 +65,6 @@ internal sealed class SymbolTable(SourceLinks? sources)
         _indexBySymbol.TryAdd(entry, _indexBySymbol.Count);
         return new SymbolMark(_indexBySymbol[entry], href);
     }
-
-    /// <summary>
-    /// The file of the library that a symbol comes from; null when a cell declares it.
-    /// </summary>
-    internal static string? LibraryOf(ISymbol symbol, Compilation compilation) =>
-        symbol.ContainingAssembly is { } assembly
-            ? (compilation.GetMetadataReference(assembly) as PortableExecutableReference)?.FilePath
-            : null;
 
     private static ISymbol? SymbolOf(SyntaxToken token, SemanticModel model)
     {

@@ -14,7 +14,7 @@ internal static class EditorKernel
     /// <summary>
     /// A stage calls this from its own thread, with the id of the assembly that its cell was
     /// compiled to. The thread then prints under that cell, and the token can interrupt it. Only
-    /// our kernel offers this, in <c>Workbook.Site/Running/Host/StageThreads.cs</c>.
+    /// our kernel offers this, in <c>Workbook.Kernel/Running/Host/StageThreads.cs</c>.
     /// </summary>
     public static Action<string, CancellationToken>? AdoptThread =>
         AppContext.GetData("Workbook.AdoptThread") as Action<string, CancellationToken>;

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Running;
 using Xunit;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Tests.Pages.Examples;
 using Xunit;

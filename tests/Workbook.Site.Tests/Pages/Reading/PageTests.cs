@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;

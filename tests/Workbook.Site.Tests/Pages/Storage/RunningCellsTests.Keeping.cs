@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Microsoft.Playwright;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Workbook.Site.Notebooks;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 using Xunit;
 using static Microsoft.Playwright.Assertions;

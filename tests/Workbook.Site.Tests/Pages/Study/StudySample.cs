@@ -2,8 +2,8 @@ using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Workbook.Cells;
 using Workbook.Draw;
+using Workbook.Kernel.Notebooks;
 using Workbook.Notebooks;
-using Workbook.Site.Notebooks;
 using static Workbook.Site.Tests.Pages.Samples;
 
 namespace Workbook.Site.Tests.Pages;
@@ -57,8 +57,8 @@ internal static partial class StudySample
     public static Cell Prediction(string id, string sketch)
     {
         var source = Sketched().Replace(sketch, "<details><summary>$1</summary>\n\n$2\n\n</details>\n\n")
-            .Replace("✓", Site.Notebooks.Prediction.Right, StringComparison.Ordinal)
-            .Replace("✗", Site.Notebooks.Prediction.Wrong, StringComparison.Ordinal);
+            .Replace("✓", Kernel.Notebooks.Prediction.Right, StringComparison.Ordinal)
+            .Replace("✗", Kernel.Notebooks.Prediction.Wrong, StringComparison.Ordinal);
         return new(id, CellKind.Markdown, source.TrimEnd(), ["prediction"]);
     }
 

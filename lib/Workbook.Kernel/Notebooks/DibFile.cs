@@ -1,0 +1,67 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.DotNet.Interactive.Documents;
+
+namespace Workbook.Kernel.Notebooks;
+
+/// <summary>Reads <c>.dib</c>, Polyglot Notebooks' own format.</summary>
+internal static class DibFile
+{
+    public static bool IsDib(string path) => path.EndsWith(".dib", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The same notebook as the text of an <c>.ipynb</c> file.</summary>
+    /// <exception cref="NotebookException">The file's settings are broken.</exception>
+    public static string ConvertToJson(string path, string text)
+    {
+        var cellsWithoutIds = Parse(path, text).Elements.Select(ToCell);
+        var root = CanonicalNotebook.CreateRoot(cellsWithoutIds.Select(ToJson));
+
+        // Reading the JSON gives each cell an id.
+        var cells = NotebookJson.ReadCells(path, root);
+        return CanonicalNotebook.Write(cells.Select(ToJson));
+    }
+
+    private static Cell ToCell(InteractiveDocumentElement element)
+    {
+        var kind = element.KernelName == "markdown" ? CellKind.Markdown : CellKind.Code;
+        return new Cell(Id: "", kind, element.Contents, ReadTags(element.Contents)) { Language = element.KernelName };
+    }
+
+    private static JsonObject ToJson(Cell cell) => CanonicalNotebook.ToJson(cell, original: null);
+
+    /// <summary>The format has no tags, so a comment marks a cell that fails on purpose.</summary>
+    private static string[] ReadTags(string source) =>
+        source.Split('\n', StringSplitOptions.TrimEntries).Any(line => line == $"// {CellTag.RaisesException}")
+            ? [CellTag.RaisesException]
+            : [];
+
+    private static InteractiveDocument Parse(string path, string text)
+    {
+        // Only a known kernel's name begins a cell, and a file need not declare these.
+        KernelInfoCollection kernels =
+        [
+            new("csharp", aliases: ["c#", "C#"]),
+            new("fsharp", aliases: ["f#", "F#"]),
+            new("pwsh", aliases: ["powershell"]),
+            new("javascript", aliases: ["js"]),
+            new("html"),
+            new("http"),
+            new("kql"),
+            new("mermaid"),
+            new("sql"),
+            new("value"),
+        ];
+        try
+        {
+            return CodeSubmission.Parse(text, kernels);
+        }
+        catch (Exception error) when (error is JsonException or ArgumentException or InvalidOperationException)
+        {
+            var linesAbove = text.Split('\n').TakeWhile(line => !line.StartsWith("#!meta", StringComparison.Ordinal));
+            var lineNumber = linesAbove.Count() + 1;
+            throw new NotebookException(
+                $"{path}, line {lineNumber}: the JSON below #!meta can't be read; repair it, or delete both.",
+                error);
+        }
+    }
+}
