@@ -23,20 +23,20 @@ internal static class CourseArgument
     };
 
     /// <summary>Finds the course, and the workbook's own files for it.</summary>
-    /// <exception cref="SiteException">One of the two is missing.</exception>
+    /// <exception cref="CommandException">One of the two is missing.</exception>
     public static RenderOptions Read(ParseResult arguments)
     {
         var givenPath = arguments.GetValue(Folder);
         var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(givenPath ?? "."));
         if (!Directory.Exists(folder))
-            throw new SiteException(
+            throw new CommandException(
                 $"{givenPath} is not a folder; name a course's folder, or use --only for one page.");
 
         var cloneRoot = RepositoryRoot.FindOrNull(folder);
         var shouldSearchUpward = givenPath is null || folder == Path.Join(cloneRoot, "notebooks");
         var root = shouldSearchUpward ? CourseFolder.FindEnclosing(folder) : folder;
         if (root == cloneRoot && InstalledTool.IsThisProcess)
-            throw new SiteException(
+            throw new CommandException(
                 "A clone's lectures need the clone's own program: run "
                 + $"`dotnet run --project lib/Workbook.Cli -c Release -- {arguments.CommandResult.Command.Name}`.");
 

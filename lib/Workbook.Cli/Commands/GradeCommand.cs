@@ -132,7 +132,7 @@ internal sealed class GradeCommand
             return 0;
         }
         catch (Exception error)
-            when (error is SiteException or NotebookException or SubmissionException or IOException
+            when (error is CommandException or NotebookException or SubmissionException or IOException
                 or UnauthorizedAccessException or InvalidDataException)
         {
             await Console.Error.WriteLineAsync(error.Message);
@@ -189,11 +189,11 @@ internal sealed class GradeCommand
     private async Task GradeClassAsync(ParseResult parsed, Download download, CancellationToken stop)
     {
         var folder = parsed.GetRequiredValue(_workPath);
-        var lab = parsed.GetValue(_lab) ?? throw new SiteException(
+        var lab = parsed.GetValue(_lab) ?? throw new CommandException(
             "The lab is missing; name it, as in --lab 2, or add --one if this is one student's work.");
         var output = ChooseOutput(parsed, GradedLabs.GetByName(lab).Name);
         if (WithSeparator(output).StartsWith(WithSeparator(folder), StringComparison.Ordinal))
-            throw new SiteException($"{output} lies among the submissions; choose another folder with --output.");
+            throw new CommandException($"{output} lies among the submissions; choose another folder with --output.");
 
         var shard = parsed.GetValue(_shard);
         if (shard is not null) RejectOptions(parsed, [_points], "The points are given to --merge, not to a shard");
@@ -262,7 +262,7 @@ internal sealed class GradeCommand
         var sandbox = await Sandbox.FindAsync();
         if (sandbox.WhyNotIsolated is not { } reason) return sandbox;
         var warning = $"The submissions can't be isolated on this machine ({reason})";
-        if (parsed.GetValue(_requireIsolation)) throw new SiteException($"{warning}; grade them on another one.");
+        if (parsed.GetValue(_requireIsolation)) throw new CommandException($"{warning}; grade them on another one.");
         if (shouldWarn)
             await Console.Error.WriteLineAsync($"{warning}, so only a check of their code protects your files.");
         return sandbox;
@@ -271,7 +271,7 @@ internal sealed class GradeCommand
     private static void RejectOptions(ParseResult parsed, Option[] options, string reason)
     {
         if (options.FirstOrDefault(option => IsGiven(parsed, option)) is { } givenOption)
-            throw new SiteException($"{reason}; leave {givenOption.Name} out.");
+            throw new CommandException($"{reason}; leave {givenOption.Name} out.");
     }
 
     private static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };

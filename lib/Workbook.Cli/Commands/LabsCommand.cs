@@ -30,18 +30,19 @@ internal static class LabsCommand
         {
             if (RepositoryRoot.FindOrNull(folder) is { } clone)
             {
-                throw new SiteException($"{folder} is inside the workbook, whose build settings would break the "
+                throw new CommandException($"{folder} is inside the workbook, whose build settings would break the "
                     + $"project; name a folder beside it, such as \"{Path.GetFullPath("../my-labs", clone)}\".");
             }
 
             if (Path.GetFullPath(folder).AsSpan().ContainsAny(';', '%'))
-                throw new SiteException("The folder's path has a ; or a %, which .NET misreads; name another folder.");
+                throw new CommandException(
+                    "The folder's path has a ; or a %, which .NET misreads; name another folder.");
 
             if (File.Exists(Path.Join(folder, ProjectTexts.ProjectFile))) RenewLibraryPath(folder);
             else WriteProject(folder);
             return 0;
         }
-        catch (SiteException error)
+        catch (CommandException error)
         {
             Console.Error.WriteLine(error.Message);
         }
@@ -66,7 +67,7 @@ internal static class LabsCommand
     {
         var entries = Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder) : [];
         if (entries.Select(Path.GetFileName).Except(HarmlessEntries).Any())
-            throw new SiteException($"{folder} has other files already; name a new or empty folder.");
+            throw new CommandException($"{folder} has other files already; name a new or empty folder.");
 
         var labFiles = ProjectLab.All.SelectMany(lab => lab.ListFiles(ReadNotebook(lab.NotebookName))).ToList();
         foreach (var (name, text) in labFiles.Concat(ProjectTexts.Files))

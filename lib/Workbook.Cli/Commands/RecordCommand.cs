@@ -34,7 +34,7 @@ internal static class RecordCommand
                 foreach (var file in notebookPaths) await RecordNotebookAsync(file, limits, cancellationToken);
             }
             catch (Exception error) when (error is NotebookException
-                or SiteException
+                or CommandException
                 or InvalidOperationException
                 or IOException
                 or UnauthorizedAccessException)

@@ -84,7 +84,7 @@ internal static class RenderCommand
             PrintResult(result);
             return result.Failed == 0 ? 0 : ExitCodes.Failed;
         }
-        catch (Exception error) when (error is SiteException or EngineException)
+        catch (Exception error) when (error is CommandException or EngineException)
         {
             await Console.Error.WriteLineAsync(error.Message);
             return ExitCodes.CannotRun;

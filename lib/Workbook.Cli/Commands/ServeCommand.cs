@@ -63,7 +63,7 @@ internal static class ServeCommand
             await server.Completion.WaitAsync(cancellationToken);
             return 0;
         }
-        catch (Exception error) when (error is SiteException or EngineException)
+        catch (Exception error) when (error is CommandException or EngineException)
         {
             await Console.Error.WriteLineAsync(error.Message);
             return ExitCodes.CannotRun;

@@ -29,7 +29,7 @@ internal sealed partial class Download : IDisposable
 
     /// <param name="path">A folder, an archive, a notebook or a C# file.</param>
     /// <param name="isOneStudent">True when it is known to be one student's work.</param>
-    /// <exception cref="SiteException">The path holds no work.</exception>
+    /// <exception cref="CommandException">The path holds no work.</exception>
     internal static Download Open(string path, bool isOneStudent = false)
     {
         var download = new Download();
@@ -41,7 +41,7 @@ internal sealed partial class Download : IDisposable
         catch (Exception error)
         {
             download.Dispose();
-            if (error is SubmissionException) throw new SiteException(error.Message, error);
+            if (error is SubmissionException) throw new CommandException(error.Message, error);
             throw;
         }
     }
@@ -56,7 +56,8 @@ internal sealed partial class Download : IDisposable
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
         if (Directory.Exists(path)) ReadFolder(path, name, isOneStudent);
         else if (File.Exists(path)) ReadFile(path, name, isOneStudent);
-        else throw new SiteException($"{path} does not exist; name a notebook, or the folder or archive of a class.");
+        else
+            throw new CommandException($"{path} does not exist; name a notebook, or the folder or archive of a class.");
     }
 
     private void ReadFolder(string path, string name, bool isOneStudent)
@@ -80,7 +81,7 @@ internal sealed partial class Download : IDisposable
     {
         var file = new FileEntry(name, () => File.OpenRead(path));
         if (file.Kind is FileKind.Other or FileKind.Project)
-            throw new SiteException($"{path} is no notebook, .cs file or archive; name one of those, or a folder.");
+            throw new CommandException($"{path} is no notebook, .cs file or archive; name one of those, or a folder.");
 
         List<FileEntry> files = [file];
         if (!isOneStudent && file.Kind == FileKind.Archive)
@@ -108,7 +109,7 @@ internal sealed partial class Download : IDisposable
     {
         (Submissions, StrayFiles) = Roster.GroupByStudent(files);
         if (Submissions.Count == 0)
-            throw new SiteException($"{path} holds no submissions; put each student's file or folder into it.");
+            throw new CommandException($"{path} holds no submissions; put each student's file or folder into it.");
     }
 
     /// <summary>Whether the files come from a whole class, and not from one student.</summary>

@@ -87,13 +87,13 @@ internal static class GradedLabs
         }
     }
 
-    /// <exception cref="SiteException">There is no such lab.</exception>
+    /// <exception cref="CommandException">There is no such lab.</exception>
     internal static GradedLab GetByName(string name) =>
         All.FirstOrDefault(lab => lab.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-        ?? throw new SiteException($"There is no lab {name}; the labs are {JoinNames(All)}.");
+        ?? throw new CommandException($"There is no lab {name}; the labs are {JoinNames(All)}.");
 
     /// <summary>The lab that one student's work is for.</summary>
-    /// <exception cref="SiteException">The work fits no lab, or several.</exception>
+    /// <exception cref="CommandException">The work fits no lab, or several.</exception>
     internal static GradedLab DetectLab(IReadOnlyList<SubmittedFile> files)
     {
         var code = files
@@ -106,10 +106,10 @@ internal static class GradedLabs
         if (testedLabs.Count > 0) labs = testedLabs;
 
         if (labs.Count == 0)
-            throw new SiteException("The work has no class with a skeleton's name, such as MyRaft; "
+            throw new CommandException("The work has no class with a skeleton's name, such as MyRaft; "
                 + "rename yours, or name the lab with --lab.");
         if (labs.Count > 1)
-            throw new SiteException(
+            throw new CommandException(
                 $"The work has classes for the labs {JoinNames(labs)}; choose one, as in --lab {labs[0].Name}.");
         return labs[0];
     }
@@ -117,19 +117,19 @@ internal static class GradedLabs
     /// <summary>
     /// The parts of a lab that have these names, or all parts when there are no names.
     /// </summary>
-    /// <exception cref="SiteException">The lab has no such part, or no such optional
+    /// <exception cref="CommandException">The lab has no such part, or no such optional
     /// class.</exception>
     internal static List<GradedPart> SelectParts(GradedLab lab, string[] names, string[] requestedClasses)
     {
         if (requestedClasses.Except(lab.OptionalClasses).FirstOrDefault() is { } unknownClass)
-            throw new SiteException(lab.OptionalClasses.Length == 0
+            throw new CommandException(lab.OptionalClasses.Length == 0
                 ? $"Lab {lab.Name} has no optional classes; leave --with out."
                 : $"--with takes {string.Join(" or ", lab.OptionalClasses)}, not '{unknownClass}'.");
 
         var parts = lab.Parts.Select(part => part.Definition).ToList();
         var knownNames = parts.ConvertAll(part => part.Name);
         if (names.Except(knownNames, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknownName)
-            throw new SiteException(
+            throw new CommandException(
                 $"Lab {lab.Name} has no part {unknownName}; its parts are {string.Join(", ", knownNames)}.");
 
         if (names.Length > 0)

@@ -20,7 +20,7 @@ internal sealed class Points
     /// Such as <c>TestReElection=3</c> and <c>2A=20</c>. A part's points are shared by its tests
     /// that have none of their own. Any other test has one point.
     /// </param>
-    /// <exception cref="SiteException">A rule makes no sense.</exception>
+    /// <exception cref="CommandException">A rule makes no sense.</exception>
     internal Points(GradeSettings settings, params IEnumerable<string> rules)
     {
         _settings = settings;
@@ -36,7 +36,7 @@ internal sealed class Points
             var assignedPoints = part.Except(testsWithoutRule).Sum(test => _pointsByTest[test]);
             var remainder = partPoints - assignedPoints;
             if (remainder < 0 || (remainder > 0 && testsWithoutRule.Count == 0))
-                throw new SiteException(
+                throw new CommandException(
                     $"The points of the tests of {part.Key} don't add up to its own; change --points.");
 
             foreach (var test in testsWithoutRule) _pointsByTest[test] = remainder / testsWithoutRule.Count;
@@ -77,7 +77,7 @@ internal sealed class Points
         {
             var (name, points) = ParseRule(rule);
             if (!knownNames.Contains(name))
-                throw new SiteException(
+                throw new CommandException(
                     $"Lab {settings.Lab} has no part or test {name}; check its spelling in --points.");
             pointsByName[name] = points;
         }
@@ -94,6 +94,6 @@ internal sealed class Points
             return (name, points);
         }
 
-        throw new SiteException($"--points takes a part or a test with its points, as in 2A=20, not '{rule}'.");
+        throw new CommandException($"--points takes a part or a test with its points, as in 2A=20, not '{rule}'.");
     }
 }

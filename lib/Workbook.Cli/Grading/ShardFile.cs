@@ -28,7 +28,7 @@ internal sealed record ShardFile(
     }
 
     /// <summary>Puts together the shards in a folder, and in the folders below it.</summary>
-    /// <exception cref="SiteException">A shard is missing, doubled, damaged or
+    /// <exception cref="CommandException">A shard is missing, doubled, damaged or
     /// different.</exception>
     public static ShardFile Merge(string folder)
     {
@@ -37,25 +37,26 @@ internal sealed record ShardFile(
             : [];
         paths = Array.FindAll(paths, path => !Path.GetRelativePath(folder, path).Contains(SetAsideFolder.Name));
         if (paths.Length == 0)
-            throw new SiteException($"{folder} holds no shards; name the folder that `grade --shard` wrote to.");
+            throw new CommandException($"{folder} holds no shards; name the folder that `grade --shard` wrote to.");
 
         var files = paths.Order(StringComparer.Ordinal).Select(Read).OrderBy(file => file.Shard.Number).ToList();
         var first = files[0];
         if (files.Any(file => file.Settings.Lab != first.Settings.Lab))
-            throw new SiteException($"{folder} holds the shards of several labs; name the folder of one lab.");
+            throw new CommandException($"{folder} holds the shards of several labs; name the folder of one lab.");
         foreach (var file in files) first.EnsureCompatible(file);
 
         var filesByNumber = files.ToLookup(file => file.Shard.Number);
         if (filesByNumber.FirstOrDefault(copies => copies.Count() > 1) is { } duplicates)
-            throw new SiteException($"Shard {duplicates.First().Shard} is in {folder} twice; delete one of its files.");
+            throw new CommandException(
+                $"Shard {duplicates.First().Shard} is in {folder} twice; delete one of its files.");
 
         var shardCount = first.Shard.Count;
         var missingNumbers = Enumerable.Range(1, shardCount).Where(number => !filesByNumber.Contains(number)).ToList();
         if (missingNumbers.Count == 1)
-            throw new SiteException(
+            throw new CommandException(
                 $"Shard {missingNumbers[0]} of {shardCount} is missing in {folder}; grade it, and merge again.");
         if (missingNumbers.Count > 1)
-            throw new SiteException($"Shards {string.Join(", ", missingNumbers)} of {shardCount} are missing "
+            throw new CommandException($"Shards {string.Join(", ", missingNumbers)} of {shardCount} are missing "
                 + $"in {folder}; grade them, and merge again.");
 
         return first with { Shard = Shard.WholeClass, Students = [.. files.SelectMany(file => file.Students)] };
@@ -64,17 +65,17 @@ internal sealed record ShardFile(
     private void EnsureCompatible(ShardFile other)
     {
         if (other.Shard.Count != Shard.Count)
-            throw new SiteException(
+            throw new CommandException(
                 $"Shards {Shard} and {other.Shard} split the class differently; delete the shards of the older run.");
         foreach (var (ours, theirs) in Settings.DescribeSettings().Zip(other.Settings.DescribeSettings()))
         {
             if (ours != theirs)
-                throw new SiteException(
+                throw new CommandException(
                     $"Shard {other.Shard} was graded with {theirs}, but shard {Shard} with {ours}; grade all shards alike.");
         }
 
         if (other.Submissions != Submissions)
-            throw new SiteException(
+            throw new CommandException(
                 $"Shards {Shard} and {other.Shard} saw different submissions; grade all shards from the same folder.");
     }
 
@@ -91,7 +92,7 @@ internal sealed record ShardFile(
         }
         catch (JsonException error)
         {
-            throw new SiteException($"{path} is damaged; grade that shard again.", error);
+            throw new CommandException($"{path} is damaged; grade that shard again.", error);
         }
     }
 }

@@ -121,14 +121,14 @@ internal sealed record ProjectLab(string GraderName, string NotebookName, Projec
     /// <summary>
     /// The paths and texts of the lab's files: one for each class, and the tests.
     /// </summary>
-    /// <exception cref="SiteException">The notebook has lost a skeleton.</exception>
+    /// <exception cref="CommandException">The notebook has lost a skeleton.</exception>
     internal List<(string Path, string Text)> ListFiles(Notebook notebook)
     {
         var skeletons = CutSkeletons(notebook);
         var neededClasses = Lab.Parts.SelectMany(part => part.Definition.Classes);
         if (neededClasses.Except(skeletons.Keys).FirstOrDefault() is { } missingClass)
         {
-            throw new SiteException(
+            throw new CommandException(
                 $"{NotebookName}.ipynb has no class {missingClass} any more; restore that name, and try again.");
         }
 

@@ -29,7 +29,7 @@ internal static class InstalledTool
             await ToolBundle.PackAsync(RepositoryRoot.Find(AppContext.BaseDirectory), archive, CancellationToken.None);
             return 0;
         }
-        catch (SiteException error)
+        catch (CommandException error)
         {
             await Console.Error.WriteLineAsync($"error: {error.Message}");
             return ExitCodes.CannotRun;

@@ -7,7 +7,7 @@ namespace Workbook.Kernel.Notebooks;
 public sealed class NotebookException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>
-/// A site that cannot be made or put in place. The message is one sentence: what is wrong, and what
-/// to do.
+/// A command such as <c>render</c> or <c>grade</c> can't do its job. The message is one sentence:
+/// what is wrong, and what to do.
 /// </summary>
-public sealed class SiteException(string message, Exception? inner = null) : Exception(message, inner);
+public sealed class CommandException(string message, Exception? inner = null) : Exception(message, inner);

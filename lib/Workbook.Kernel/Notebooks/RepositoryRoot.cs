@@ -6,8 +6,8 @@ public static class RepositoryRoot
     /// <summary>
     /// The repository around a folder: the nearest one upwards that holds <c>Workbook.sln</c>.
     /// </summary>
-    /// <exception cref="SiteException">There is none.</exception>
-    public static string Find(string folder) => FindOrNull(folder) ?? throw new SiteException(
+    /// <exception cref="CommandException">There is none.</exception>
+    public static string Find(string folder) => FindOrNull(folder) ?? throw new CommandException(
         $"{folder} is not in the workbook's repository: no folder above it holds Workbook.sln; change to the repository first.");
 
     internal static string? FindOrNull(string folder)

@@ -23,7 +23,7 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     private readonly List<ListedPage> _pages = [];
 
     /// <summary>The course with the file's settings; unchanged when there is no such file.</summary>
-    /// <exception cref="SiteException">The file has a mistake.</exception>
+    /// <exception cref="CommandException">The file has a mistake.</exception>
     public Course Read()
     {
         if (LoadYaml() is not { } root) return course;
@@ -56,7 +56,7 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     }
 
     /// <summary>The course with only the setting <c>files</c>.</summary>
-    /// <exception cref="SiteException">The file has a mistake.</exception>
+    /// <exception cref="CommandException">The file has a mistake.</exception>
     public Course ReadFileList() => LoadYaml() is { } root
         ? course with { FilePatterns = ReadFilePatterns(ReadSettings(root, TopKeys)("files")) }
         : course;
@@ -91,7 +91,8 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     {
         var file = new FileInfo(Path.Combine(course.CourseFileFolder, Name));
         if (file is not { Exists: true, Length: > 0 }) return null;
-        if (file.Length > MaxBytes) throw new SiteException($"{Name} has more than 1 MiB; list only the pages there.");
+        if (file.Length > MaxBytes)
+            throw new CommandException($"{Name} has more than 1 MiB; list only the pages there.");
 
         var line = 1L;
         try
@@ -124,7 +125,7 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
         }
         catch (NotebookException error)
         {
-            throw new SiteException(error.Message, error);
+            throw new CommandException(error.Message, error);
         }
         catch (Exception error) when (error is YamlException or InvalidOperationException or ArgumentException)
         {
@@ -300,7 +301,8 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
         return row[^1];
     }
 
-    private static SiteException CreateError(YamlNode node, string sentence) => CreateError(node.Start.Line, sentence);
+    private static CommandException CreateError(YamlNode node, string sentence) =>
+        CreateError(node.Start.Line, sentence);
 
-    private static SiteException CreateError(long line, string sentence) => new($"{Name}, line {line}: {sentence}");
+    private static CommandException CreateError(long line, string sentence) => new($"{Name}, line {line}: {sentence}");
 }

@@ -73,7 +73,7 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
                 return (lecture, page);
             }
         }
-        catch (SiteException error)
+        catch (CommandException error)
         {
             lecture = lecture.WithFailures([new PrivatePaths(Layout.Course.Root).Hide(error.Message)]);
         }
@@ -143,7 +143,7 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
         catch (Exception error)
         {
             // The parsers' own errors don't say which text they were reading.
-            throw new SiteException($"{name} can't be laid out: {error.Message}", error);
+            throw new CommandException($"{name} can't be laid out: {error.Message}", error);
         }
     }
 

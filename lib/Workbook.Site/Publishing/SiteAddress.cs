@@ -30,14 +30,14 @@ public sealed partial record SiteAddress
     /// <summary>Reads the address of a site's folder, or of its first page.</summary>
     /// <param name="text">The address.</param>
     /// <param name="setting">Its place, for an error.</param>
-    /// <exception cref="SiteException">The text is no such address.</exception>
+    /// <exception cref="CommandException">The text is no such address.</exception>
     public static SiteAddress Parse(string text, string setting = "--url")
     {
         // The message does not repeat the text, because that may hold a password.
         if (!Uri.TryCreate(text, UriKind.Absolute, out var uri)
             || uri is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
         {
-            throw new SiteException(
+            throw new CommandException(
                 $"{setting} takes an address like https://example.org/course/, without a user name, a ? or a #.");
         }
 

@@ -20,7 +20,7 @@ public sealed class SiteRenderer
 
     /// <param name="options">The options of the render.</param>
     /// <param name="run">Runs one notebook; null for <see cref="NotebookRunner"/>.</param>
-    /// <exception cref="SiteException">The course has a mistake, or no page.</exception>
+    /// <exception cref="CommandException">The course has a mistake, or no page.</exception>
     public SiteRenderer(RenderOptions options, RunNotebook? run = null)
     {
         _course = CourseFolder.Read(options);
@@ -50,7 +50,7 @@ public sealed class SiteRenderer
     /// <summary>Renders. An old site stays on disk until the new one is whole.</summary>
     /// <param name="progress">Receives each notebook's progress, on any thread.</param>
     /// <param name="cancellationToken">Ends the render and keeps the old site.</param>
-    /// <exception cref="SiteException">The site's folder can't be used.</exception>
+    /// <exception cref="CommandException">The site's folder can't be used.</exception>
     /// <exception cref="OperationCanceledException">The render was canceled.</exception>
     public async Task<RenderResult> RenderAsync(
         IProgress<RenderProgress>? progress = null, CancellationToken cancellationToken = default)
@@ -114,7 +114,7 @@ public sealed class SiteRenderer
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             var advice = folder.IsPublished ? "the old one is kept" : "correct that, then render again";
-            throw new SiteException(
+            throw new CommandException(
                 $"The new site could not be written ({SiteFolder.ReasonOf(error)}); {advice}.", error);
         }
         finally
@@ -204,7 +204,7 @@ public sealed class SiteRenderer
         if (pathMatch is not null) return pathMatch;
 
         var names = string.Join(", ", notebooks.Select(_course.NameOf));
-        throw new SiteException($"There is no notebook {name}; choose from {names}.");
+        throw new CommandException($"There is no notebook {name}; choose from {names}.");
     }
 
     private RenderResult AddPublishedFiles(RenderResult result) =>

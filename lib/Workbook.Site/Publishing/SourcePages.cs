@@ -10,7 +10,7 @@ namespace Workbook.Site.Publishing;
 /// <param name="name">The page's address, relative to the site's folder.</param>
 /// <param name="cacheKey">All that the page depends on; null when it may not be kept.</param>
 /// <param name="layOut">Lays the page out.</param>
-/// <exception cref="SiteException">The page can't be laid out.</exception>
+/// <exception cref="CommandException">The page can't be laid out.</exception>
 internal delegate Task<LaidOutPage> WritePage(string name, string? cacheKey, Func<Task<LaidOutPage>> layOut);
 
 /// <summary>
@@ -95,7 +95,7 @@ internal sealed partial class SourcePages(PageLayout layout)
                     cacheKey,
                     () => layout.LayOutSourceAsync(map, path, code, cards, linkedTexts));
             }
-            catch (SiteException error)
+            catch (CommandException error)
                 when (error.InnerException is ArgumentException && NotebookFile.IsMarkdown(path))
             {
                 // Markdig refuses a text that is nested too deeply. Links to it get a warning.

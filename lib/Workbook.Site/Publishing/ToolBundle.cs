@@ -13,21 +13,22 @@ namespace Workbook.Site.Publishing;
 internal static class ToolBundle
 {
     /// <summary>Writes the archive from a clone whose library has been built.</summary>
-    /// <exception cref="SiteException">A part could not be built or fetched.</exception>
+    /// <exception cref="CommandException">A part could not be built or fetched.</exception>
     public static async Task PackAsync(string clone, string archive, CancellationToken cancellationToken)
     {
-        if (Path.Exists(archive)) throw new SiteException($"{archive} already exists; delete it or give another name.");
+        if (Path.Exists(archive))
+            throw new CommandException($"{archive} already exists; delete it or give another name.");
 
         var stateFolder = Path.Combine(clone, ".workbook");
         var program = await new BrowserProgram(clone, Path.Combine(stateFolder, "browser"), retriesFailures: true)
             .FindAsync(cancellationToken);
         if (program.Folder is null)
-            throw new SiteException($".NET for the browser could not be built ({program.Problem}).");
+            throw new CommandException($".NET for the browser could not be built ({program.Problem}).");
 
         var store = new ScriptStore(Path.Combine(stateFolder, "scripts")) { RetryAfter = TimeSpan.Zero };
         PinnedScript[] packages = [PinnedScript.MiniSearch, PinnedScript.MathJax, .. CodeMirrorScript.Packages];
         var scripts = await store.FindAllAsync(packages, cancellationToken)
-            ?? throw new SiteException("The scripts could not be fetched; pack again online.");
+            ?? throw new CommandException("The scripts could not be fetched; pack again online.");
 
         using var zip = new ZipArchive(File.Create(archive), ZipArchiveMode.Create);
         foreach (var file in Directory.GetFiles(program.Folder))
@@ -44,7 +45,7 @@ internal static class ToolBundle
 
     /// <summary>Unpacks the archive into a course, once per version, and after damage.</summary>
     /// <returns>The folder with the archive's files.</returns>
-    /// <exception cref="SiteException">The course's folder can't be written.</exception>
+    /// <exception cref="CommandException">The course's folder can't be written.</exception>
     public static string Unpack(string archive, string course)
     {
         var stateFolder = Path.Combine(course, ".workbook");
@@ -67,7 +68,7 @@ internal static class ToolBundle
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new SiteException(
+            throw new CommandException(
                 $"The lectures can't be unpacked ({SiteFolder.ReasonOf(error)}); correct that, then try again.", error);
         }
         finally

@@ -25,7 +25,7 @@ internal sealed class LiveSite(string folder, PageUpdates updates) : IAsyncDispo
     internal Uri Address =>
         new(_app?.Urls.FirstOrDefault() ?? throw new InvalidOperationException("The server has not been started."));
 
-    /// <exception cref="SiteException">The port is not available.</exception>
+    /// <exception cref="CommandException">The port is not available.</exception>
     internal async Task StartAsync(int? port, CancellationToken cancellationToken)
     {
         for (var candidatePort = port ?? ServeOptions.DefaultPort; ; candidatePort++)
@@ -41,12 +41,12 @@ internal sealed class LiveSite(string folder, PageUpdates updates) : IAsyncDispo
             {
                 await app.DisposeAsync();
                 if (port is not null)
-                    throw new SiteException(
+                    throw new CommandException(
                         $"Port {candidatePort} is not available ({error.Message.TrimEnd('.')}); "
                             + "choose another with --port, or omit the option.",
                         error);
                 if (candidatePort == ServeOptions.DefaultPort + MaxExtraPorts)
-                    throw new SiteException(
+                    throw new CommandException(
                         $"None of the ports {ServeOptions.DefaultPort} to {candidatePort} is free; "
                             + "give one with --port.",
                         error);

@@ -38,7 +38,7 @@ public sealed class SiteServer : IAsyncDisposable
     public Uri Address => _site.Address;
 
     /// <summary>Begins to serve, and to render in the background.</summary>
-    /// <exception cref="SiteException">The port is not available.</exception>
+    /// <exception cref="CommandException">The port is not available.</exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         _files.Start();
@@ -128,7 +128,7 @@ public sealed class SiteServer : IAsyncDisposable
                 notices.AddRange(result.Failures);
             }
         }
-        catch (SiteException error)
+        catch (CommandException error)
         {
             notices.Add(error.Message);
         }

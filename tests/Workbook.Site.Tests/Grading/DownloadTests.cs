@@ -169,7 +169,7 @@ public sealed class DownloadTests : IDisposable
     {
         _folder.Write("class.zip", "PK and no more");
 
-        Assert.StartsWith("class.zip is damaged", Assert.Throws<SiteException>(() => Summary("class.zip")).Message);
+        Assert.StartsWith("class.zip is damaged", Assert.Throws<CommandException>(() => Summary("class.zip")).Message);
     }
 
     [Theory]

@@ -97,7 +97,7 @@ public sealed class SharingTests : IDisposable
     [InlineData("https://example.org/?page=1")]
     [InlineData("https://example.org/#top")]
     public void Any_other_address_is_refused(string text) =>
-        Assert.Throws<SiteException>(() => SiteAddress.Parse(text));
+        Assert.Throws<CommandException>(() => SiteAddress.Parse(text));
 
     [Fact, Slow]
     public async Task The_command_takes_an_address_and_refuses_a_wrong_one_in_a_sentence()

@@ -162,7 +162,7 @@ public sealed class SiteRendererTests : IDisposable
     {
         AddTwo();
 
-        var error = await Assert.ThrowsAsync<SiteException>(
+        var error = await Assert.ThrowsAsync<CommandException>(
             () => _repository.RenderAsync(options => options with { Only = ["03-three"] }));
 
         Assert.Equal("There is no notebook 03-three; choose from 01-one, 02-two.", error.Message);
@@ -172,7 +172,7 @@ public sealed class SiteRendererTests : IDisposable
     public async Task Without_notebooks_there_is_nothing_to_render() =>
         Assert.Contains(
             "There are no notebooks",
-            (await Assert.ThrowsAsync<SiteException>(() => _repository.RenderAsync())).Message);
+            (await Assert.ThrowsAsync<CommandException>(() => _repository.RenderAsync())).Message);
 
     [Fact]
     public async Task A_notebook_cannot_take_the_first_pages_place()
@@ -220,7 +220,7 @@ public sealed class SiteRendererTests : IDisposable
 
         var first = _repository.RenderAsync();
         await inside.Task;
-        var error = await Assert.ThrowsAsync<SiteException>(() => _repository.RenderAsync());
+        var error = await Assert.ThrowsAsync<CommandException>(() => _repository.RenderAsync());
         go.SetResult();
 
         Assert.StartsWith("Another render is writing ", error.Message);
@@ -300,7 +300,7 @@ public sealed class SiteRendererTests : IDisposable
         Assert.Equal(_repository.Root, RepositoryRoot.Find(deep));
         Assert.Contains(
             "Workbook.sln",
-            Assert.Throws<SiteException>(() => RepositoryRoot.Find(Path.GetPathRoot(deep)!)).Message);
+            Assert.Throws<CommandException>(() => RepositoryRoot.Find(Path.GetPathRoot(deep)!)).Message);
     }
 
     private void AddTwo()

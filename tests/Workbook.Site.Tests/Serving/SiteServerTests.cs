@@ -304,7 +304,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         await using var server = new SiteServer(
             new ServeOptions { Render = new RenderOptions { Root = _repository.Root }, Port = port }, _repository.Run);
         var error =
-            await Assert.ThrowsAsync<SiteException>(() => server.StartAsync(TestContext.Current.CancellationToken));
+            await Assert.ThrowsAsync<CommandException>(() => server.StartAsync(TestContext.Current.CancellationToken));
 
         Assert.StartsWith($"Port {port} is not available (", error.Message);
         Assert.EndsWith("; choose another with --port, or omit the option.", error.Message);

@@ -155,7 +155,7 @@ public static class SiteAssets
     /// Removes comments and spaces, and rewrites nothing. NUglify's rewriting of scripts would save
     /// another 4 KB after gzip, which is not worth the risk with syntax that is newer than NUglify.
     /// </summary>
-    /// <exception cref="SiteException">NUglify can't read the text.</exception>
+    /// <exception cref="CommandException">NUglify can't read the text.</exception>
     internal static string Minify(string name, string source)
     {
         try
@@ -165,13 +165,13 @@ public static class SiteAssets
                 : Uglify.Js(source, new CodeSettings { MinifyCode = false });
             if (result.Errors.FirstOrDefault() is not { } error) return result.Code;
             var line = source.Split('\n').ElementAtOrDefault(error.StartLine - 1)?.Trim();
-            throw new SiteException(
+            throw new CommandException(
                 $"NUglify can't read {name} ({error.Message}); correct this line in lib/Workbook.Site/Assets: {line}");
         }
         catch (NullReferenceException error)
         {
             // Some syntax errors crash NUglify's parser.
-            throw new SiteException(
+            throw new CommandException(
                 $"NUglify can't read {name}; look for a syntax error in lib/Workbook.Site/Assets.", error);
         }
     }
