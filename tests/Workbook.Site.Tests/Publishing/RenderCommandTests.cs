@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Workbook.Kernel.Notebooks;
+using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
@@ -33,6 +35,33 @@ public sealed class RenderCommandTests : IDisposable
         Assert.Contains("&lt;b&gt;hello&lt;/b&gt;", _repository.ReadSite("01-real.html"));
         Assert.StartsWith($"Open {Path.Combine(_repository.Site, "index.html")} now.", lines[0]);
         Assert.StartsWith("[1/1] 01-real  2 cells, ", lines[1]);
+    }
+
+    [Fact]
+    public async Task A_change_inside_the_kernel_makes_a_cached_run_outdated()
+    {
+        using var program = new TemporaryFolder();
+        var files = new DirectoryInfo(AppContext.BaseDirectory).EnumerateFiles();
+        foreach (var file in files) file.CopyTo(Path.Combine(program.Path, file.Name));
+        _repository.Add("01-one", (Code("a", "\"run \" + Guid.NewGuid()"), null));
+        var firstRun = await RenderAsync();
+        Assert.Equal(firstRun, await RenderAsync());
+
+        // The compiler gives other code another id, and so does this edit.
+        var kernel = Path.Combine(program.Path, "Workbook.Kernel.dll");
+        var bytes = File.ReadAllBytes(kernel);
+        bytes[bytes.AsSpan().IndexOf(NotebookKeys.ReadCodeId(kernel)!.Value.ToByteArray())] ^= 1;
+        File.WriteAllBytes(kernel, bytes);
+
+        Assert.NotEqual(firstRun, await RenderAsync());
+
+        async Task<string> RenderAsync()
+        {
+            var command = Path.Combine(program.Path, "Workbook.Cli.dll");
+            using var process = Process.Start(CommandLine.DotNetInfo(_repository.Root, "exec", command, "render"))!;
+            Assert.Equal(0, (await CommandLine.EndAsync(process)).ExitCode);
+            return Assert.Single(Regex.Matches(_repository.ReadSite("01-one.html"), @"run [0-9a-f-]{36}")).Value;
+        }
     }
 
     [Fact]
