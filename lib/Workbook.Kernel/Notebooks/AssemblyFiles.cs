@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Reflection;
 using System.Runtime.InteropServices;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Scripting;
@@ -35,6 +36,14 @@ internal static class AssemblyFiles
 
     /// <summary>Whether .NET or this program has an assembly with a file's name.</summary>
     internal static bool IsOwn(string file) => OwnFilesByName.ContainsKey(Path.GetFileNameWithoutExtension(file));
+
+    /// <summary>
+    /// Whether .NET or this program has an assembly that loads in a file's place. Only a newer
+    /// version would be loaded beside it.
+    /// </summary>
+    internal static bool IsHidden(string file) =>
+        OwnFilesByName.TryGetValue(Path.GetFileNameWithoutExtension(file), out var ownFile)
+        && AssemblyName.GetAssemblyName(ownFile).Version >= AssemblyName.GetAssemblyName(file).Version;
 
     internal static PortableExecutableReference GetReference(string file)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
+using Workbook.Kernel.Running.Packages;
 
 namespace Workbook.Kernel.Running;
 
@@ -180,6 +181,11 @@ internal sealed record RestoredPackages(
     /// <param name="library">The files of the library and of the assemblies beside it.</param>
     internal IReadOnlyList<string> ListAssembliesExcept(IEnumerable<string> library) =>
         [.. Assemblies.ExceptBy(library.Select(Path.GetFileName), Path.GetFileName, StringComparer.OrdinalIgnoreCase)];
+
+    /// <summary>The assemblies that lie in a package's folder, or have its name.</summary>
+    internal IEnumerable<string> ListAssembliesOf(PackageDirective package) => Assemblies.Where(file =>
+        Path.ChangeExtension(file, null).Split(Path.DirectorySeparatorChar)
+            .Contains(package.Name, StringComparer.OrdinalIgnoreCase));
 }
 
 [JsonSerializable(typeof(HostRequest))]

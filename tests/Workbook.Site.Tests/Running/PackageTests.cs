@@ -75,6 +75,27 @@ public sealed class PackageTests : IDisposable
         Assert.Equal(["[above version 2]", "[version 2]", "[above version 2]"], run.Cells.Select(cell => cell.Text()));
     }
 
+    /// <summary>The site has YamlDotNet, and the kernel has the other assemblies.</summary>
+    [Theory]
+    [InlineData("YamlDotNet", "YamlDotNet", "0.0.2", true)]
+    [InlineData("Humanizer.Core", "Humanizer", "99.0.0", true)]
+    [InlineData("Humanizer.Core", "Humanizer", "0.0.2", false)]
+    [InlineData("CliWrap", "CliWrap", "0.0.2", false)]
+    public async Task A_cell_gets_the_version_that_it_names_or_says_that_it_does_not(
+        string package, string assembly, string version, bool isLoaded)
+    {
+        var library = TestLibrary.Compile(
+            Path.Combine(_folder.Path, "made", $"{assembly}.dll"),
+            $"[assembly: System.Reflection.AssemblyVersion(\"{version}\")] public class Mine;");
+        new TestFeed(_folder).Pack(package, version, library);
+
+        var run = await Sketch.RunAsync(_folder.Path, _options, $"#r \"nuget: {package}, {version}\"", "new Mine();");
+
+        var notice = isLoaded ? "" : $"The workbook brings its own {package}, so the line's version is ignored.\n";
+        Assert.Equal(notice, run.Cells[0].Text());
+        Assert.Equal(isLoaded, run.Cells[1].Outcome == CellOutcome.Succeeded);
+    }
+
     [Fact]
     public async Task A_missing_package_fails_its_cell_unless_that_is_optional()
     {

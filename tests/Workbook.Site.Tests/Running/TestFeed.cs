@@ -58,7 +58,7 @@ internal sealed class TestFeed
     {
         using var package = ZipFile.Open(
             Path.Combine(_folder.Path, "feed", $"{name}.{version}.nupkg"), ZipArchiveMode.Create);
-        package.CreateEntryFromFile(library, $"lib/net8.0/{name}.dll");
+        package.CreateEntryFromFile(library, $"lib/net8.0/{Path.GetFileName(library)}");
         using var writer = new StreamWriter(package.CreateEntry($"{name}.nuspec").Open());
         writer.Write($"""
             <package xmlns="http://schemas.microsoft.com/packaging/2013/05/nuspec.xsd">

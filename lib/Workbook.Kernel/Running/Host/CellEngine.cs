@@ -100,7 +100,8 @@ internal sealed class CellEngine
         Interruption.SetToken(interrupt);
         foreach (var line in tree.GetCompilationUnitRoot(interrupt).GetReferenceDirectives())
         {
-            if (PackageDirective.Parse(line.File.ValueText) is { IsShipped: true, Version: not null } package)
+            if (PackageDirective.Parse(line.File.ValueText) is not { Version: not null } package) continue;
+            if (package.IsShipped || cell.Packages?.ListAssembliesOf(package).Any(AssemblyFiles.IsHidden) == true)
                 Console.WriteLine($"The workbook brings its own {package.Name}, so the line's version is ignored.");
         }
 
