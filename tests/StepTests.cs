@@ -1,0 +1,43 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Xunit;
+using Xunit.v3;
+
+namespace Workbook.Tests.Conventions;
+
+/// <summary>
+/// No test falls between the steps of <c>.ci/run</c>. Both test projects have this class.
+/// </summary>
+[Slow]
+public sealed partial class StepTests
+{
+    private static readonly Assembly Project = typeof(StepTests).Assembly;
+
+    [Fact]
+    public void Every_test_runs_in_some_step()
+    {
+        var commands = Repository.Under(".ci", "")
+            .SelectMany(file => Command().Matches(Repository.Text(file)))
+            .Where(command => command.Groups["site"].Success == (Project.GetName().Name == "Workbook.Site.Tests"))
+            .ToLookup(command => command.Groups["step"].Value, command => command.Value);
+        var tests = Project.GetTypes().SelectMany(type => type.GetMethods()).Where(test => FindFact(test) is not null);
+
+        Assert.NotEmpty(commands);
+        Assert.All(tests, test =>
+        {
+            var step = (test.GetCustomAttribute<StepAttribute>()
+                ?? test.ReflectedType!.GetCustomAttribute<StepAttribute>())?.Name;
+            var name = $"{test.ReflectedType!.Name}.{test.Name}";
+            Assert.True(step is null || commands.Contains(step), $"{name} names {step}, but .ci has no such step.");
+            Assert.True(
+                !FindFact(test)!.Explicit || commands[step ?? ""].Any(command => command.Contains("--explicit o")),
+                $"{name} is explicit, so give it a [Step] whose command in .ci runs explicit tests.");
+        });
+    }
+
+    private static IFactAttribute? FindFact(MethodInfo test) =>
+        test.GetCustomAttributes().OfType<IFactAttribute>().FirstOrDefault();
+
+    [GeneratedRegex(@"run_\w*tests ((?<site>\$site|Workbook\.Site\.Tests)|\S+) .*--filter-trait Step=(?<step>\S+).*")]
+    private static partial Regex Command();
+}
