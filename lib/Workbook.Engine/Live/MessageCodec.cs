@@ -24,13 +24,9 @@ internal sealed class MessageCodec
     private const int JsonLengthOffset = CallOffset + sizeof(long);
     private const int HeaderBytes = JsonLengthOffset + sizeof(int);
 
-    private readonly JsonSerializerOptions _options;
-    private readonly NamedTypes _namedTypes;
-
     public MessageCodec(IEnumerable<Assembly> assemblies)
     {
-        _namedTypes = new NamedTypes(assemblies);
-        _options = new JsonSerializerOptions
+        Options = new JsonSerializerOptions
         {
             TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { MessageShapes.Adjust } },
             Converters =
@@ -39,7 +35,7 @@ internal sealed class MessageCodec
                 new ByteTail.MemoryConverter(),
                 new StoredShape.NodeIdConverter(),
                 new EnumNameConverter(),
-                _namedTypes,
+                new NamedTypes(assemblies),
             },
             IncludeFields = true,
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
@@ -49,6 +45,8 @@ internal sealed class MessageCodec
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         };
     }
+
+    public JsonSerializerOptions Options { get; }
 
     /// <summary>The whole frame, its length included.</summary>
     /// <exception cref="ArgumentException">The message can't be serialized, or is too
@@ -93,7 +91,7 @@ internal sealed class MessageCodec
         try
         {
             using var _ = new ByteTail(body[jsonLength..]).MakeCurrent();
-            var message = JsonSerializer.Deserialize<Message>(body.Span[..jsonLength], _options);
+            var message = JsonSerializer.Deserialize<Message>(body.Span[..jsonLength], Options);
             if (message is null) throw new MalformedException("no message");
             return (kind, call, message);
         }
@@ -107,7 +105,7 @@ internal sealed class MessageCodec
     /// <summary>Encodes the greeting that opens a connection, as a whole frame.</summary>
     public byte[] Encode(Hello hello)
     {
-        var json = JsonSerializer.SerializeToUtf8Bytes(hello, _options);
+        var json = JsonSerializer.SerializeToUtf8Bytes(hello, Options);
         var frame = new byte[Frame.LengthBytes + json.Length];
         BinaryPrimitives.WriteUInt32BigEndian(frame, (uint)json.Length);
         json.CopyTo(frame, Frame.LengthBytes);
@@ -119,7 +117,7 @@ internal sealed class MessageCodec
     {
         try
         {
-            var hello = JsonSerializer.Deserialize<Hello>(frame, _options);
+            var hello = JsonSerializer.Deserialize<Hello>(frame, Options);
             if (hello?.Protocol == Hello.CurrentProtocol) return hello;
             throw new MalformedException($"protocol {hello?.Protocol}, not {Hello.CurrentProtocol}");
         }
@@ -129,12 +127,6 @@ internal sealed class MessageCodec
         }
     }
 
-    /// <summary>Throws unless messages of that type, and all they hold, can be sent.</summary>
-    /// <exception cref="NotSupportedException">
-    /// The type, or something in it, can't be serialized.
-    /// </exception>
-    public void CheckSendable(Type type) => MessageShapes.CheckSendable(_options, _namedTypes, type);
-
     private ByteTail Serialize(Message message, ArrayBufferWriter<byte> json)
     {
         var tail = new ByteTail();
@@ -142,8 +134,8 @@ internal sealed class MessageCodec
         {
             using var _ = tail.MakeCurrent();
             using var writer = new Utf8JsonWriter(
-                json, new JsonWriterOptions { Encoder = _options.Encoder, SkipValidation = true });
-            JsonSerializer.Serialize(writer, message, _options);
+                json, new JsonWriterOptions { Encoder = Options.Encoder, SkipValidation = true });
+            JsonSerializer.Serialize(writer, message, Options);
             return tail;
         }
         catch (Exception exception) when (exception is NotSupportedException

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Workbook.Sim;
 
@@ -22,38 +21,6 @@ internal static class MessageShapes
         if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(info.Type) is not null) return;
         RemoveComputedProperties(info);
     }
-
-    /// <summary>
-    /// Throws unless the type and all types inside it can be sent. A member that is declared as
-    /// <see cref="Message"/> is skipped, because each type of message gets its own check.
-    /// </summary>
-    /// <exception cref="NotSupportedException">
-    /// The type, or something in it, can't be serialized.
-    /// </exception>
-    /// <exception cref="ArgumentException">Some member would not arrive as it was.</exception>
-    public static void CheckSendable(JsonSerializerOptions options, NamedTypes namedTypes, Type rootType)
-    {
-        var pendingTypes = new Stack<Type>([rootType]);
-        var visitedTypes = new HashSet<Type> { typeof(Message) };
-        while (pendingTypes.TryPop(out var declaredType))
-        {
-            var type = Nullable.GetUnderlyingType(declaredType) ?? declaredType;
-            if (!visitedTypes.Add(type)) continue;
-            if (namedTypes.CanConvert(type))
-            {
-                foreach (var candidate in namedTypes.ListConcreteTypes(type)) pendingTypes.Push(candidate);
-                continue;
-            }
-
-            var info = StoredShape.Check(type, options);
-            foreach (var property in info.Properties) pendingTypes.Push(property.PropertyType);
-            if (info.ElementType is { } element) pendingTypes.Push(element);
-            if (info is { Kind: JsonTypeInfoKind.Object, Type.IsSealed: false } && HasSubclasses(type))
-                throw new NotSupportedException($"A member of type {type} might hold a subclass; make it abstract.");
-        }
-    }
-
-    private static bool HasSubclasses(Type type) => type.Assembly.GetTypes().Any(other => other.IsSubclassOf(type));
 
     private static void RemoveComputedProperties(JsonTypeInfo info)
     {

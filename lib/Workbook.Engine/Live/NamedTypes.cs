@@ -29,11 +29,6 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
 
     public override bool CanConvert(Type type) => type.IsAbstract && _assemblies.Contains(type.Assembly);
 
-    /// <summary>The concrete types that fit a declared type.</summary>
-    public IEnumerable<Type> ListConcreteTypes(Type declaredType) => _assemblies
-        .SelectMany(assembly => assembly.GetTypes())
-        .Where(type => declaredType.IsAssignableFrom(type) && FindType(type.FullName) == type);
-
     public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options) =>
         (JsonConverter)Activator.CreateInstance(typeof(Converter<>).MakeGenericType(type), this)!;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using System.Text.Json.Serialization.Metadata;
 using Workbook.Live;
 using Workbook.Sim;
 
@@ -186,13 +187,42 @@ public sealed class MessageTravelTests
         foreach (var type in library.Concat(ours))
         {
             if (type.IsDefined(typeof(InProcessAttribute), false))
-                Assert.Throws<NotSupportedException>(() => Codec.CheckSendable(type));
+                Assert.Throws<NotSupportedException>(() => CheckSendable(type));
             else
-                Codec.CheckSendable(type);
+                CheckSendable(type);
         }
 
-        Assert.Throws<ArgumentException>(() => Codec.CheckSendable(typeof(Secretive)));
-        Assert.Throws<ArgumentException>(() => Codec.CheckSendable(typeof(Vague)));
+        Assert.Throws<ArgumentException>(() => CheckSendable(typeof(Secretive)));
+        Assert.Throws<ArgumentException>(() => CheckSendable(typeof(Vague)));
+    }
+
+    /// <summary>
+    /// Throws unless the type and all types inside it can be sent. A member that is declared as
+    /// <see cref="Message"/> is skipped, because each type of message gets its own check.
+    /// </summary>
+    private static void CheckSendable(Type rootType)
+    {
+        var namedTypes = Codec.Options.Converters.OfType<NamedTypes>().Single();
+        var knownTypes = Library.Types.Concat(typeof(MessageTravelTests).Assembly.GetTypes());
+        var pendingTypes = new Stack<Type>([rootType]);
+        var visitedTypes = new HashSet<Type> { typeof(Message) };
+        while (pendingTypes.TryPop(out var declaredType))
+        {
+            var type = Nullable.GetUnderlyingType(declaredType) ?? declaredType;
+            if (!visitedTypes.Add(type)) continue;
+            var subtypes = knownTypes.Where(other => other != type && type.IsAssignableFrom(other));
+            if (namedTypes.CanConvert(type))
+            {
+                foreach (var subtype in subtypes.Where(other => !other.IsGenericType)) pendingTypes.Push(subtype);
+                continue;
+            }
+
+            var info = StoredShape.Check(type, Codec.Options);
+            foreach (var property in info.Properties) pendingTypes.Push(property.PropertyType);
+            if (info.ElementType is { } element) pendingTypes.Push(element);
+            if (info is { Kind: JsonTypeInfoKind.Object, Type.IsSealed: false } && subtypes.Any())
+                throw new NotSupportedException($"A member of type {type} might hold a subclass; make it abstract.");
+        }
     }
 
     private static Message Traveled(Message message)
