@@ -181,9 +181,6 @@ public abstract class SystemStage : IDisplay
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
     public MimeBundle ToMimeBundle() => new StagePage(this).ToMimeBundle();
 
-    /// <summary>Plays the script to its end, and records it.</summary>
-    internal StageRecording Record() => StageRecording.Of(GetType(), StageScript.Read(Script ?? OpeningScript));
-
     /// <summary>
     /// The outline of a machine. By default, c1, c2 and so on are people, and all others servers.
     /// </summary>

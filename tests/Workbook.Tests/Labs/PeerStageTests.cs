@@ -3,6 +3,7 @@ using Workbook.Raft;
 using Workbook.Sim;
 using Workbook.Stages;
 using Workbook.Tests.Labs.Students;
+using Workbook.Tests.Systems;
 
 namespace Workbook.Tests.Labs;
 

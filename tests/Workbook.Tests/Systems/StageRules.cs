@@ -18,6 +18,10 @@ internal static class StageRules
 
     public static StageRecording Opening(Type stage) => New(stage).Record();
 
+    /// <summary>Plays the stage's script to its end, and records it.</summary>
+    public static StageRecording Record(this SystemStage stage) =>
+        StageRecording.Of(stage.GetType(), StageScript.Read(stage.Script ?? stage.OpeningScript));
+
     public static IEnumerable<string> OfOpening(Type stage)
     {
         var page = new StagePage(New(stage));

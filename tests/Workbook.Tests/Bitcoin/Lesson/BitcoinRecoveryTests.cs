@@ -1,5 +1,6 @@
 using Workbook.Bitcoin;
 using Workbook.Sim;
+using Workbook.Tests.Systems;
 
 namespace Workbook.Tests.Bitcoin;
 

@@ -2,6 +2,7 @@ using Workbook.Draw;
 using Workbook.Limits;
 using Workbook.Sim;
 using Workbook.Stages;
+using Workbook.Tests.Systems;
 
 namespace Workbook.Tests.Limits;
 

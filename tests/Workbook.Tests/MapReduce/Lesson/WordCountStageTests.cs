@@ -2,6 +2,7 @@ using System.Collections;
 using Workbook.Draw;
 using Workbook.MapReduce;
 using Workbook.Stages;
+using Workbook.Tests.Systems;
 
 namespace Workbook.Tests.MapReduce;
 
