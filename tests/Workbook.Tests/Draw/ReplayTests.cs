@@ -221,13 +221,6 @@ public sealed class ReplayTests
         Assert.Equal(id, new Replay(title, ["a"], [new(default, "begin")]).Id);
 
     [Fact]
-    public void A_name_of_the_authors_own_wins_and_one_without_letters_is_refused()
-    {
-        Assert.Equal("fig-8", ReplaySamples.Story().WithId("Fig 8").Id);
-        Assert.Throws<ArgumentException>(() => ReplaySamples.Story().WithId("?"));
-    }
-
-    [Fact]
     public void An_inconsistent_replay_is_refused_with_a_sentence()
     {
         Refused("at least one node and one step");

@@ -4,15 +4,12 @@ namespace Workbook.Draw;
 internal sealed class ReplayState
 {
     private readonly Dictionary<string, List<(string Field, ReplayView View)>> _fieldsByNode = [];
-    private readonly List<string> _downNodes = [];
-    private readonly List<ReplayVerdict> _verdicts = [];
-    private IReadOnlyList<(string From, string To)> _cuts = [];
 
-    public IReadOnlyList<string> DownNodes => _downNodes;
+    public List<string> DownNodes { get; } = [];
 
-    public IReadOnlyList<ReplayVerdict> Verdicts => _verdicts;
+    public List<ReplayVerdict> Verdicts { get; } = [];
 
-    public IReadOnlyList<(string From, string To)> Cuts => _cuts;
+    public IReadOnlyList<(string From, string To)> Cuts { get; private set; } = [];
 
     /// <summary>A node's fields, in the order in which they first came.</summary>
     public IReadOnlyList<(string Field, ReplayView View)> this[string node] =>
@@ -21,16 +18,16 @@ internal sealed class ReplayState
     public void Apply(ReplayStep step)
     {
         foreach (var change in step.Changes) Apply(change);
-        _downNodes.AddRange(step.Crashed.Where(node => !_downNodes.Contains(node)));
-        _downNodes.RemoveAll(step.Restarted.Contains);
+        DownNodes.AddRange(step.Crashed.Where(node => !DownNodes.Contains(node)));
+        DownNodes.RemoveAll(step.Restarted.Contains);
         foreach (var verdict in step.Verdicts)
         {
-            var index = _verdicts.FindIndex(known => known.Property == verdict.Property);
-            if (index < 0) _verdicts.Add(verdict);
-            else _verdicts[index] = verdict;
+            var index = Verdicts.FindIndex(known => known.Property == verdict.Property);
+            if (index < 0) Verdicts.Add(verdict);
+            else Verdicts[index] = verdict;
         }
 
-        _cuts = step.Cuts ?? _cuts;
+        Cuts = step.Cuts ?? Cuts;
     }
 
     /// <summary>
@@ -59,9 +56,9 @@ internal sealed class ReplayState
         {
             Changes = [.. changes],
             Sent = [.. sentMessages.Where(message => !endedIds.Contains(message.Id))],
-            Crashed = [.. state._downNodes],
-            Verdicts = [.. state._verdicts],
-            Cuts = state._cuts,
+            Crashed = [.. state.DownNodes],
+            Verdicts = [.. state.Verdicts],
+            Cuts = state.Cuts,
             Source = lastStep.Source,
         };
     }

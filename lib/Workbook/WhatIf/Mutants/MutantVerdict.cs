@@ -94,9 +94,6 @@ public sealed class MutantVerdict : IDisplay
     /// </summary>
     public string? FalseAssertion { get; internal init; }
 
-    /// <summary>Whether further runs can't change the verdict.</summary>
-    public bool IsFinal => Search is null;
-
     /// <summary>The verdict in a few words: <c>No counterexample in 300 runs</c>.</summary>
     public string Headline => Kind switch
     {
