@@ -1,6 +1,5 @@
 using Workbook.Data;
 using Workbook.MapReduce;
-using Workbook.Spark.Apps;
 using Workbook.Tests.Spark;
 
 namespace Workbook.Tests.MapReduce;
