@@ -5,9 +5,7 @@ using Xunit.v3;
 
 namespace Workbook.Tests.Conventions;
 
-/// <summary>
-/// No test falls between the steps of <c>.ci/run</c>. Both test projects have this class.
-/// </summary>
+/// <summary>No test of this project falls between the steps of <c>.ci/run</c>.</summary>
 [Slow]
 public sealed partial class StepTests
 {
@@ -19,7 +17,7 @@ public sealed partial class StepTests
         var commands = Repository.Under(".ci", "")
             .SelectMany(file => Command().Matches(Repository.Text(file)))
             .Where(command => command.Groups["site"].Success == (Project.GetName().Name == "Workbook.Site.Tests"))
-            .ToLookup(command => command.Groups["step"].Value, command => command.Value);
+            .ToLookup(command => command.Groups["step"].Value, command => $"{command.Value} ");
         var tests = Project.GetTypes().SelectMany(type => type.GetMethods()).Where(test => FindFact(test) is not null);
 
         Assert.NotEmpty(commands);
@@ -30,7 +28,7 @@ public sealed partial class StepTests
             var name = $"{test.ReflectedType!.Name}.{test.Name}";
             Assert.True(step is null || commands.Contains(step), $"{name} names {step}, but .ci has no such step.");
             Assert.True(
-                !FindFact(test)!.Explicit || commands[step ?? ""].Any(command => command.Contains("--explicit o")),
+                !FindFact(test)!.Explicit || commands[step ?? ""].Any(command => command.Contains("--explicit on ")),
                 $"{name} is explicit, so give it a [Step] whose command in .ci runs explicit tests.");
         });
     }
