@@ -20,6 +20,10 @@ internal static class AssemblyFiles
             .DistinctBy(Path.GetFileNameWithoutExtension, StringComparer.OrdinalIgnoreCase)
             .ToDictionary(file => Path.GetFileNameWithoutExtension(file), StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>Parts of .NET that cells may use, although this program does not.</summary>
+    private static readonly string[] OnlyForCells =
+        ["System.ComponentModel.Annotations", "System.IO.FileSystem.AccessControl", "System.IO.Pipes.AccessControl"];
+
     private static readonly ConcurrentDictionary<string, PortableExecutableReference> MappedReferencesByFile = new();
 
     /// <summary>The runtime's assemblies, without those of ASP.NET Core.</summary>
@@ -32,7 +36,8 @@ internal static class AssemblyFiles
     /// dependencies, too. This program is left out, or cells would see its Workbook.Engine.
     /// </summary>
     internal static IEnumerable<string> ForCells => typeof(AssemblyFiles).Assembly.GetReferencedAssemblies()
-        .Select(assembly => assembly.Name!).Where(name => OwnFilesByName.ContainsKey(name) && !IsKernelAssembly(name));
+        .Select(assembly => assembly.Name!).Union(OnlyForCells)
+        .Where(name => OwnFilesByName.ContainsKey(name) && !IsKernelAssembly(name));
 
     /// <summary>Whether .NET or this program has an assembly with a file's name.</summary>
     internal static bool IsOwn(string file) => OwnFilesByName.ContainsKey(Path.GetFileNameWithoutExtension(file));

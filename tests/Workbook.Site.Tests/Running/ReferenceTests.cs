@@ -13,6 +13,17 @@ public sealed class ReferenceTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task A_cell_has_the_annotations_of_NET_without_a_line_and_ASP_NET_Core_by_name()
+    {
+        var run = await Sketch.RunAsync(
+            _folder.Path,
+            "new System.ComponentModel.DataAnnotations.RangeAttribute(1, 3).IsValid(4).ToString()",
+            "#r \"Microsoft.Extensions.Logging.Abstractions\"\nMicrosoft.Extensions.Logging.LogLevel.Debug.ToString()");
+
+        Assert.Equal(["[False]", "[Debug]"], run.Cells.Select(cell => cell.Text()));
+    }
+
+    [Fact]
     public async Task A_cell_gets_exactly_the_library_that_it_names()
     {
         // The tests' own folder holds a Workbook.dll too, beside the program that runs the cells.
