@@ -182,10 +182,17 @@ internal sealed record RestoredPackages(
     internal IReadOnlyList<string> ListAssembliesExcept(IEnumerable<string> library) =>
         [.. Assemblies.ExceptBy(library.Select(Path.GetFileName), Path.GetFileName, StringComparer.OrdinalIgnoreCase)];
 
-    /// <summary>The assemblies that lie in a package's folder, or have its name.</summary>
-    internal IEnumerable<string> ListAssembliesOf(PackageDirective package) => Assemblies.Where(file =>
-        Path.ChangeExtension(file, null).Split(Path.DirectorySeparatorChar)
-            .Contains(package.Name, StringComparer.OrdinalIgnoreCase));
+    /// <summary>Whether the cell process loads its own assembly in a package's place.</summary>
+    internal bool IsHidden(PackageDirective package)
+    {
+        var files = Assemblies.Where(BelongsToPackage).ToList();
+        // A restore leaves out a package that has become a part of .NET.
+        return files.Count == 0 ? AssemblyFiles.IsOwn($"{package.Name}.dll") : files.Exists(AssemblyFiles.IsHidden);
+
+        // The file lies in the package's folder, or has the package's name.
+        bool BelongsToPackage(string file) => Path.ChangeExtension(file, null).Split(Path.DirectorySeparatorChar)
+            .Contains(package.Name, StringComparer.OrdinalIgnoreCase);
+    }
 }
 
 [JsonSerializable(typeof(HostRequest))]

@@ -75,12 +75,13 @@ public sealed class PackageTests : IDisposable
         Assert.Equal(["[above version 2]", "[version 2]", "[above version 2]"], run.Cells.Select(cell => cell.Text()));
     }
 
-    /// <summary>The site has YamlDotNet, and the kernel has the other assemblies.</summary>
+    /// <summary>The site has YamlDotNet, and the kernel or .NET the other assemblies.</summary>
     [Theory]
     [InlineData("YamlDotNet", "YamlDotNet", "0.0.2", true)]
     [InlineData("Humanizer.Core", "Humanizer", "99.0.0", true)]
     [InlineData("Humanizer.Core", "Humanizer", "0.0.2", false)]
     [InlineData("CliWrap", "CliWrap", "0.0.2", false)]
+    [InlineData("System.Text.Json", "System.Text.Json", "0.0.2", false)]
     public async Task A_cell_gets_the_version_that_it_names_or_says_that_it_does_not(
         string package, string assembly, string version, bool isLoaded)
     {

@@ -101,7 +101,7 @@ internal sealed class CellEngine
         foreach (var line in tree.GetCompilationUnitRoot(interrupt).GetReferenceDirectives())
         {
             if (PackageDirective.Parse(line.File.ValueText) is not { Version: not null } package) continue;
-            if (package.IsShipped || cell.Packages?.ListAssembliesOf(package).Any(AssemblyFiles.IsHidden) == true)
+            if (package.IsShipped || cell.Packages?.IsHidden(package) == true)
                 Console.WriteLine($"The workbook brings its own {package.Name}, so the line's version is ignored.");
         }
 
