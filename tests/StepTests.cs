@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Xunit;
 using Xunit.v3;
 
 namespace Workbook.Tests.Conventions;
@@ -11,7 +10,7 @@ public sealed partial class StepTests
 {
     private static readonly Assembly Project = typeof(StepTests).Assembly;
 
-    [Fact]
+    [Xunit.Fact]
     public void Every_test_runs_in_some_step()
     {
         var commands = Repository.Under(".ci", "")
@@ -20,16 +19,15 @@ public sealed partial class StepTests
             .ToLookup(command => command.Groups["step"].Value, command => $"{command.Value} ");
         var tests = Project.GetTypes().SelectMany(type => type.GetMethods()).Where(test => FindFact(test) is not null);
 
-        Assert.NotEmpty(commands);
-        Assert.All(tests, test =>
+        Xunit.Assert.NotEmpty(commands);
+        Xunit.Assert.All(tests, test =>
         {
             var step = (test.GetCustomAttribute<StepAttribute>()
                 ?? test.ReflectedType!.GetCustomAttribute<StepAttribute>())?.Name;
             var name = $"{test.ReflectedType!.Name}.{test.Name}";
-            Assert.True(step is null || commands.Contains(step), $"{name} names {step}, but .ci has no such step.");
-            Assert.True(
-                !FindFact(test)!.Explicit || commands[step ?? ""].Any(command => command.Contains("--explicit on ")),
-                $"{name} is explicit, so give it a [Step] whose command in .ci runs explicit tests.");
+            if (step is not null && !commands.Contains(step)) Xunit.Assert.Fail($"{name} names no step of .ci.");
+            if (FindFact(test)!.Explicit && !commands[step ?? ""].Any(command => command.Contains("--explicit on ")))
+                Xunit.Assert.Fail($"{name} is explicit, so give it a [Step] whose command runs explicit tests.");
         });
     }
 
