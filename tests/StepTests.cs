@@ -34,6 +34,6 @@ public sealed partial class StepTests
     private static IFactAttribute? FindFact(MethodInfo test) =>
         test.GetCustomAttributes().OfType<IFactAttribute>().FirstOrDefault();
 
-    [GeneratedRegex(@"run_\w*tests ((?<site>\$site|Workbook\.Site\.Tests)|\S+) .*--filter-trait Step=(?<step>\S+).*")]
+    [GeneratedRegex(@"run_tests ((?<site>\$site|Workbook\.Site\.Tests)|\S+) .*--filter-trait Step=(?<step>\S+).*")]
     private static partial Regex Command();
 }
