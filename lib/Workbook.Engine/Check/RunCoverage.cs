@@ -32,6 +32,12 @@ internal readonly record struct RunCoverage(
     /// <summary>The runs whose checker gave up.</summary>
     public long UndecidedRuns { get; init; }
 
+    /// <summary>The runs that broke no property, but whose work failed or did not end.</summary>
+    public long UnfinishedRuns { get; init; }
+
+    /// <summary>That work in the first such run, as a clause; null if there is none.</summary>
+    public string? UnfinishedWork { get; init; }
+
     /// <summary>The messages that were sent.</summary>
     public long SentMessages { get; init; }
 
@@ -73,6 +79,7 @@ internal readonly record struct RunCoverage(
         var answeredRequests = run.Requests.Count(request => request.Answer is not null);
         var answeredCalls = calls.Count(call => call.Outcome == Outcome.Ok);
         var isCutOff = run.IsTruncated || run.ChosenOrder is { IsTruncated: true };
+        var unfinishedWork = isCutOff || scenario.Message is not null ? null : FindUnfinishedWork(run);
         return new(
             EventCount: run.Events,
             DeliveredMessages: run.Network.Delivered,
@@ -89,6 +96,8 @@ internal readonly record struct RunCoverage(
             PlannedFaults = run.Faults.Count,
             StartedFaults = run.Faults.Count(fault => fault is not ActionTrigger && fault.At <= run.Now.SinceStart),
             UndecidedRuns = scenario.IsUndecided ? 1 : 0,
+            UnfinishedRuns = unfinishedWork is null ? 0 : 1,
+            UnfinishedWork = unfinishedWork,
         };
     }
 
@@ -108,6 +117,8 @@ internal readonly record struct RunCoverage(
         PlannedFaults = PlannedFaults + other.PlannedFaults,
         StartedFaults = StartedFaults + other.StartedFaults,
         UndecidedRuns = UndecidedRuns + other.UndecidedRuns,
+        UnfinishedRuns = UnfinishedRuns + other.UnfinishedRuns,
+        UnfinishedWork = UnfinishedWork ?? other.UnfinishedWork,
     };
 
     /// <summary><c>The properties held through 1,200 events and 400 messages.</c></summary>
@@ -118,6 +129,13 @@ internal readonly record struct RunCoverage(
         if (DeliveredMessages > 0) counts.Add(FormatCount(DeliveredMessages, "message"));
         if (AnsweredOperations > 0) counts.Add(FormatCount(AnsweredOperations, "answered operation"));
         return $"The properties held through {Words.List(counts)}.";
+    }
+
+    /// <summary>An aborted attempt is no error, so it does not count.</summary>
+    private static string? FindUnfinishedWork(Simulation run)
+    {
+        var errors = run.Failures.FindAll(failure => failure.Kind != FailureKind.Aborted);
+        return errors.Count > 0 ? FailedWork.Describe(errors.Take(1)) : run.DescribeOpenWork();
     }
 
     private static string FormatCount(long count, string noun) =>

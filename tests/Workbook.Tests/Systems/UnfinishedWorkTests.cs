@@ -48,6 +48,24 @@ public sealed class UnfinishedWorkTests
         Assert.Throws<BlockedException>(() => bank.RunUntilDone());
     }
 
+    [Theory]
+    [InlineData(0.1, "c1 has not finished")]
+    [InlineData(60, "c1 has given up")]
+    public void An_exploration_and_its_picture_name_the_work_that_was_not_done(double seconds, string words)
+    {
+        var explored = Explore.Seeds(2, Transfer);
+
+        Assert.Contains($"In 2 of them, not all work was done: {words}", $"{explored}", StringComparison.Ordinal);
+        Assert.Contains(words, explored.SpaceTime().Note, StringComparison.Ordinal);
+        Assert.NotEqual("Nothing goes wrong", Transfer(0).Headline);
+
+        ScenarioRun Transfer(Schedule schedule)
+        {
+            var bank = new TransactionCluster(seed: schedule).Crash("B");
+            return bank.Play(_ => bank.Start("c1", TransactionStories.Transfer).RunFor(seconds.Seconds()));
+        }
+    }
+
     [Fact]
     public void The_loser_of_a_race_is_named_but_is_no_error()
     {
