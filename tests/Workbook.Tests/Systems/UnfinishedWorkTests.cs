@@ -67,6 +67,17 @@ public sealed class UnfinishedWorkTests
     }
 
     [Fact]
+    public void A_shortened_schedule_hides_no_call_that_is_blocked_before_its_end()
+    {
+        var bank = new TransactionCluster(seed: Schedule.FromSeed(0) with { Until = 1.Hours() }).Crash("B");
+
+        var played = bank.Play(_ => bank.Start("c1", TransactionStories.Transfer).RunUntilDone());
+
+        Assert.Null(played.Message);
+        Assert.Contains("c1 has given up", $"{played}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_loser_of_a_race_is_named_but_is_no_error()
     {
         var farm = new FarmCluster().Start("C1", FarmStories.Increment).Start("C2", FarmStories.Increment);
