@@ -362,5 +362,7 @@ public sealed class ScenarioException(Schedule schedule, Exception inner)
             + $"{CodePlace.Locate(inner)}: {inner.Message}",
         inner)
 {
+    internal Schedule Schedule { get; } = schedule;
+
     internal bool IsCancellation => InnerException is OperationCanceledException;
 }

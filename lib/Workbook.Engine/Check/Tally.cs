@@ -98,7 +98,14 @@ internal sealed class Tally
     /// <exception cref="ScenarioException">A run threw, and none broke a property.</exception>
     public Exploration ToExploration(TimeSpan elapsed, Func<Schedule, ScenarioRun> scenario)
     {
-        if (_violations.Count == 0 && Failures.First is { } failure) throw failure;
+        if (_violations.Count == 0 && Failures.First is { } failure)
+        {
+            // Only a run with a trace can say who waits for whom. It throws in the failure's place.
+            if (failure.InnerException is BlockedException)
+                scenario(failure.Schedule with { Trace = TraceLimit.Unlimited });
+            throw failure;
+        }
+
         return new(Runs + Failures.Count, elapsed, _violations, _reachedCountByName)
         {
             Coverage = _coverage,

@@ -78,6 +78,18 @@ public sealed class UnfinishedWorkTests
     }
 
     [Fact]
+    public void A_scenario_that_blocks_an_exploration_is_drawn()
+    {
+        var error = Assert.Throws<ScenarioException>(() => Explore.Seeds(2, schedule =>
+        {
+            var bank = new TransactionCluster(seed: schedule).Crash("tc");
+            return bank.Play(_ => bank.Start("c1", TransactionStories.Transfer).RunUntilDone());
+        }));
+
+        Assert.NotNull(Assert.IsType<BlockedException>(error.InnerException).Picture);
+    }
+
+    [Fact]
     public void The_loser_of_a_race_is_named_but_is_no_error()
     {
         var farm = new FarmCluster().Start("C1", FarmStories.Increment).Start("C2", FarmStories.Increment);
