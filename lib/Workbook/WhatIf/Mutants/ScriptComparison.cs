@@ -80,7 +80,8 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
         if (run.Message is { } violation) return FromFailure(MutantVerdict.KindOf(run), violation, run);
         if (run.SometimesReached.Contains(ScenarioRun.CheckerGaveUp))
             return FromFailure(Judgment.Inconclusive, "The checker gave up.", run);
-        return new("The checks found nothing unsafe, but they don't cover every harm.", Judgment.NoCounterexample, run);
+        const string verdict = "The checks found nothing unsafe, but they don't cover every harm.";
+        return new($"{verdict} {run.Run.DescribeUnfinishedWork()}".TrimEnd(), Judgment.NoCounterexample, run);
     }
 
     private static ScriptOutcome FromFailure(Judgment kind, string why, ScenarioRun? run = null) =>
