@@ -56,8 +56,8 @@ internal static partial class Folds
 
         // The library's pictures and tables begin their plain text with a title.
         var picture = run?.Outputs.OfType<DisplayOutput>().FirstOrDefault(IsFromLibrary);
-        var plainText = picture?.Data.GetValueOrDefault("text/plain");
-        return plainText?.Split('\n')[0] ?? "The code and its result";
+        var title = picture?.Data.GetValueOrDefault("text/plain")?.Split('\n')[0];
+        return string.IsNullOrEmpty(title) ? "The code and its result" : title;
 
         static bool IsFromLibrary(DisplayOutput output) =>
             output.Data.GetValueOrDefault("text/html", "").Contains("class=\"wb-", StringComparison.Ordinal);

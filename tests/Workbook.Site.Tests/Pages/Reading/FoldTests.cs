@@ -36,6 +36,14 @@ public sealed class FoldTests
         summary, Assert.IsType<FoldBlock>(Page(new Cell("table", kind, source, [Hide])).Blocks[0]).Summary);
 
     [Fact]
+    public void The_picture_of_a_blocked_call_has_no_words_but_its_fold_has_a_title()
+    {
+        var page = Page(Code("blocked", "Wait()", Hide));
+
+        Assert.NotEmpty(Assert.IsType<FoldBlock>(page.Blocks[0]).Summary);
+    }
+
+    [Fact]
     public void A_failure_is_not_folded() => Assert.IsType<CodeCellBlock>(Page(Code("fails", "1", Hide)).Blocks[0]);
 
     [Fact]
@@ -46,7 +54,8 @@ public sealed class FoldTests
     {
         var notebook = new Notebook("01-n.ipynb", cells);
         var table = Ran("table", Shown(("text/html", "<p class=\"wb-table\">"), ("text/plain", "Election times\n1 2")));
-        var run = new NotebookRun([table, Ran("fails") with { Outcome = CellOutcome.Failed }], TimeSpan.Zero);
+        var blocked = Ran("blocked", Shown(("text/html", "<svg class=\"wb-run\"/>"), ("text/plain", "")));
+        var run = new NotebookRun([table, blocked, Ran("fails") with { Outcome = CellOutcome.Failed }], TimeSpan.Zero);
         return LectureReader.CreatePage(LectureReader.CreateCard(notebook, run), notebook, run, []);
     }
 }
