@@ -9,6 +9,7 @@ namespace Workbook.Cells;
 internal static class MissingUsing
 {
     private const int MaxSuggestions = 2;
+    private const string ChartNamespace = "Plotly.NET.CSharp";
 
     /// <summary>A hint to append to the error; empty when there is none.</summary>
     internal static string SuggestUsing(Compilation cell, Diagnostic error)
@@ -30,7 +31,10 @@ internal static class MissingUsing
 
         var namespaces = types.Where(type => CanSuggest(type, cell.Assembly))
             .Select(type => type.ContainingNamespace.ToDisplayString())
-            .Distinct();
+            .ToHashSet();
+        // Plotly.NET has the same names for F# in its main namespace, and XPlot has a Chart, too.
+        if (namespaces.Contains(ChartNamespace)) return [ChartNamespace];
+
         // The packages beside the library have many of its names, but a reader rarely means those.
         return namespaces
             .OrderByDescending(candidate => candidate.StartsWith("Workbook.", StringComparison.Ordinal))

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Workbook.Cells;
 
-/// <summary>Explains errors in code for Polyglot Notebooks or Plotly.NET 5.</summary>
+/// <summary>Explains errors in code for Polyglot Notebooks, Plotly.NET 5 or version 1.4.</summary>
 internal static class PolyglotAdvice
 {
     internal const string SeeGuide = "See “Differences from Polyglot Notebooks” in data/guides/studying.md.";
@@ -11,6 +11,10 @@ internal static class PolyglotAdvice
     private const string PlotlyAdvice = "The workbook has Plotly.NET 6, and most examples on the web need version 5. "
         + "Use only `using Plotly.NET.CSharp;`, begin with Chart.Line(x, y) or Chart.Column(values, keys), "
         + "and add WithLayoutStyle(new { … }) or WithTraceStyle(new { … }).";
+
+    /// <summary>Plotly.NET has an unrelated class of that name, so a using would mislead.</summary>
+    private const string FigureAdvice = "Version 1.5 has no Figure: write `using Plotly.NET.CSharp;`, and begin with "
+        + "Chart.Line(x, y) or Chart.Column(values, keys).\n.github/CHANGELOG.md has the new form of each call.";
 
     /// <summary>A longer message quotes a signature with dozens of optional parameters.</summary>
     private const int MaxMessageLength = 160;
@@ -24,6 +28,8 @@ internal static class PolyglotAdvice
                 + $"read input with Console.ReadLine(), and show a value with display(…).\n{SeeGuide}";
         }
 
+        if (CompilerErrors.IsUnknownName(error) && FindFaultyName(error)?.Identifier.Text == "Figure")
+            return FigureAdvice;
         if (error.Location.SourceTree is not { } tree || !cell.ContainsSyntaxTree(tree)) return message;
         if (FindFaultyName(error) is not { } name || !IsAboutPlotly(cell.GetSemanticModel(tree), name)) return message;
         if (message.Length > MaxMessageLength) message = $"Plotly.NET has no '{name.Identifier}' that fits here.";

@@ -4,8 +4,8 @@ using Workbook.Draw;
 namespace Workbook.Kernel.Jupyter;
 
 /// <summary>
-/// Draws the Plotly figures that don't come from the library. They use the plotly.js that one of
-/// the library's figures has loaded, or else the public copy.
+/// Draws a cell's own Plotly JSON, or its HTML that awaits plotly.js. Both use the copy that a
+/// chart has loaded, or else the public one.
 /// </summary>
 internal static class EditorFigures
 {
@@ -16,7 +16,7 @@ internal static class EditorFigures
     internal static Dictionary<string, string> Prepare(Dictionary<string, string> forms)
     {
         var html = forms.GetValueOrDefault(HtmlMimeType, "");
-        // The library's figures bring their own loader.
+        // The charts of Plotly.NET and XPlot bring their own loader.
         if (html.Contains("window.workbookPlotly ??=", StringComparison.Ordinal)) return forms;
         // A cell's own HTML may await window.workbookPlotly, which the loader defines. Other
         // libraries give only the figure's JSON, so they need all of the HTML.
