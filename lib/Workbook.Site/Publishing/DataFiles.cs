@@ -32,13 +32,10 @@ internal static class DataFiles
         if (visited.Any(other => other.StartsWith(prefix, StringComparison.Ordinal))) return [];
         visited.Add(prefix);
         return CourseFolder.ListFiles(folder)
-            .Where(entry => !IsBackup(entry.Name))
+            .Where(entry => !CourseFolder.IsBackup(entry.Name))
             .Select(ResolveLink)
             .SelectMany(entry => entry is DirectoryInfo ? ListFiles(entry.FullName, visited) : [entry.FullName]);
     }
-
-    /// <summary>Editors write such files whenever the author saves any text.</summary>
-    private static bool IsBackup(string name) => name.EndsWith('~') || name is ['#', .., '#'];
 
     private static FileSystemInfo ResolveLink(FileSystemInfo entry)
     {
