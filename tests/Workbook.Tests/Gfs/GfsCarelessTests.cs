@@ -39,6 +39,8 @@ public sealed class GfsCarelessTests
         Assert.Throws<ArgumentException>(() => gfs.DoAndWait("c1", client => client.Write(Log, offset, "b")));
         Assert.Throws<ArgumentException>(() => gfs.DoAndWait("c1", client => client.Read(Log, offset, 1)));
         Assert.Throws<ArgumentException>(() => gfs.DoAndWait("c1", client => client.Read(Log, 0, -1)));
+        Assert.Throws<ArgumentException>(() => gfs.Write(Log, offset, "b"));
+        Assert.Throws<ArgumentException>(() => gfs.Read(Log, offset, 1));
         Assert.Equal("a", gfs.Quiesce().Read(Log, 0, 10));
     }
 
