@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using Spectre.Console;
 using Workbook.Kernel.Notebooks;
@@ -83,7 +82,7 @@ internal static class RenderScreen
     /// <summary>For people who watch: a bar for all, and one for each notebook that runs.</summary>
     private sealed class BarReporter : IProgress<RenderProgress>
     {
-        private readonly ConcurrentDictionary<string, ProgressTask> _barsByNotebook = new(StringComparer.Ordinal);
+        private readonly Dictionary<string, ProgressTask> _barsByNotebook = new(StringComparer.Ordinal);
         private readonly ProgressContext _context;
         private readonly ProgressTask _totalBar;
 
@@ -102,13 +101,14 @@ internal static class RenderScreen
             if (progress.Result is { } result)
             {
                 // Finished bars would push the bar for all out of a small window.
-                if (_barsByNotebook.TryRemove(progress.Name, out var finishedBar)) _context.RemoveTask(finishedBar);
+                if (_barsByNotebook.Remove(progress.Name, out var finishedBar)) _context.RemoveTask(finishedBar);
                 if (result.Failures is [var first, ..]) PrintLine(first);
                 return;
             }
 
             var name = EscapeMarkup(progress.Name);
-            var bar = _barsByNotebook.GetOrAdd(progress.Name, _ => _context.AddTask(name));
+            if (!_barsByNotebook.TryGetValue(progress.Name, out var bar))
+                _barsByNotebook[progress.Name] = bar = _context.AddTask(name);
             bar.MaxValue = Math.Max(1, progress.CellCount);
             bar.Value = progress.DoneCells;
             bar.Description = progress.Note is { } note ? $"{name} [gray]{EscapeMarkup(note)}[/]" : name;
