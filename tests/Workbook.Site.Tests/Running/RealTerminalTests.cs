@@ -10,8 +10,7 @@ namespace Workbook.Site.Tests.Running;
 [Slow]
 public sealed class RealTerminalTests : IDisposable
 {
-    private static readonly string Program =
-        $"'{DotNet.Path}' '{Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.dll")}'";
+    private static readonly string Program = $"'{DotNet.Path}' '{CommandLine.Program}'";
 
     private readonly TemporaryFolder _folder = new();
 
