@@ -81,6 +81,14 @@ public sealed class RenderFailureTests : IDisposable
     }
 
     [Fact]
+    public async Task The_help_begins_with_the_commands_of_README()
+    {
+        var (_, output, _) = await CommandLine.RunAsync(_repository.Root, "--help");
+
+        Assert.Matches(@"(?s)Commands:\n  run .*\n  render .*\n  labs .*\n  new ", output);
+    }
+
+    [Fact]
     public async Task Limits_given_on_the_command_line_hold()
     {
         _repository.Add("01-slow", (Code("slow", "await Task.Delay(-1);"), null), (Code("never", "1"), null));
