@@ -79,7 +79,7 @@ internal readonly record struct RunCoverage(
         var answeredRequests = run.Requests.Count(request => request.Answer is not null);
         var answeredCalls = calls.Count(call => call.Outcome == Outcome.Ok);
         var isCutOff = run.IsTruncated || run.ChosenOrder is { IsTruncated: true };
-        var unfinishedWork = isCutOff || scenario.Message is not null ? null : FindUnfinishedWork(run);
+        var unfinishedWork = isCutOff || scenario.Message is not null ? null : scenario.UnfinishedWork;
         return new(
             EventCount: run.Events,
             DeliveredMessages: run.Network.Delivered,
@@ -129,13 +129,6 @@ internal readonly record struct RunCoverage(
         if (DeliveredMessages > 0) counts.Add(FormatCount(DeliveredMessages, "message"));
         if (AnsweredOperations > 0) counts.Add(FormatCount(AnsweredOperations, "answered operation"));
         return $"The properties held through {Words.List(counts)}.";
-    }
-
-    /// <summary>An aborted attempt is no error, so it does not count.</summary>
-    private static string? FindUnfinishedWork(Simulation run)
-    {
-        var errors = run.Failures.FindAll(failure => failure.Kind != FailureKind.Aborted);
-        return errors.Count > 0 ? FailedWork.Describe(errors.Take(1)) : run.DescribeOpenWork();
     }
 
     private static string FormatCount(long count, string noun) =>

@@ -55,7 +55,7 @@ public sealed class UnfinishedWorkTests
     {
         var explored = Explore.Seeds(2, Transfer);
 
-        Assert.Contains($"In 2 of them, not all work was done: {words}", $"{explored}", StringComparison.Ordinal);
+        Assert.Contains($"2 runs left work undone. In the first, {words}", $"{explored}", StringComparison.Ordinal);
         Assert.Contains(words, explored.SpaceTime().Note, StringComparison.Ordinal);
         Assert.NotEqual("Nothing goes wrong", Transfer(0).Headline);
 
@@ -65,6 +65,10 @@ public sealed class UnfinishedWorkTests
             return bank.Play(_ => bank.Start("c1", TransactionStories.Transfer).RunFor(seconds.Seconds()));
         }
     }
+
+    [Fact]
+    public void The_librarys_own_scenario_expects_its_lost_connections() =>
+        Assert.DoesNotContain("undone", $"{Explore.Seeds(2, schedule => ZooKeeperScenarios.Workload(schedule))}");
 
     [Fact]
     public void A_shortened_schedule_hides_no_call_that_is_blocked_before_its_end()
