@@ -79,6 +79,7 @@ public sealed class UnfinishedWorkTests
 
         Assert.Null(played.Message);
         Assert.Contains("c1 has given up", $"{played}", StringComparison.Ordinal);
+        bank.Restart("B").RunUntilDone();
     }
 
     [Fact]
