@@ -160,7 +160,7 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
 
         var file = ResolveFile(nameNode);
         if (CourseFolder.IsPrivate(course, file))
-            throw CreateError(node, $"{course.LabelOf(file)} is hidden or a symbolic link, so it is never published.");
+            throw CreateError(node, $"{course.LabelOf(file)} is hidden, a backup or a link, so it is never published.");
         if (CourseFolder.DescribeNameClash(course, _pages, file) is { } clash) throw CreateError(node, clash);
         if (CoursePage.Reserved.TryGetValue(course.NameOf(file), out var reservedPage))
             throw CreateError(node, $"{course.LabelOf(file)} would take the place of {reservedPage}; rename the file.");
