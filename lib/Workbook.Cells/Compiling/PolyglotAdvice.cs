@@ -12,7 +12,6 @@ internal static class PolyglotAdvice
         + "Use only `using Plotly.NET.CSharp;`, begin with Chart.Line(x, y) or Chart.Column(values, keys), "
         + "and add WithLayoutStyle(new { … }) or WithTraceStyle(new { … }).";
 
-    /// <summary>Plotly.NET has an unrelated class of that name, so a using would mislead.</summary>
     private const string FigureAdvice = "Version 1.5 has no Figure: write `using Plotly.NET.CSharp;`, and begin with "
         + "Chart.Line(x, y) or Chart.Column(values, keys).\n.github/CHANGELOG.md has the new form of each call.";
 
@@ -28,8 +27,11 @@ internal static class PolyglotAdvice
                 + $"read input with Console.ReadLine(), and show a value with display(…).\n{SeeGuide}";
         }
 
-        if (CompilerErrors.IsUnknownName(error) && FindFaultyName(error)?.Identifier.Text == "Figure")
-            return FigureAdvice;
+        // For these two, `using Plotly.NET;` would only lead to another error.
+        var unknownName = CompilerErrors.IsUnknownName(error) ? FindFaultyName(error)?.Identifier.Text : null;
+        if (unknownName == "Figure") return FigureAdvice;
+        if (unknownName == "GenericChart") return "Write this type with its namespace: Plotly.NET.GenericChart.";
+
         if (error.Location.SourceTree is not { } tree || !cell.ContainsSyntaxTree(tree)) return message;
         if (FindFaultyName(error) is not { } name || !IsAboutPlotly(cell.GetSemanticModel(tree), name)) return message;
         if (message.Length > MaxMessageLength) message = $"Plotly.NET has no '{name.Identifier}' that fits here.";
