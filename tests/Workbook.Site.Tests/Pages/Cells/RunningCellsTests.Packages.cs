@@ -55,7 +55,7 @@ public sealed partial class RunningCellsTests
     /// </summary>
     public static TheoryData<string, int> PagesWithPackages => [.. Combinations.Of<(string, int)>(
         usual: [("01-mapreduce.html", 5), ("19-bitcoin.html", 7)],
-        rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 2), ("15-spark.html", 7)])];
+        rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 2), ("15-spark.html", 9)])];
 
     [Theory, HasCombinations]
     [MemberData(nameof(PagesWithPackages))]
