@@ -258,8 +258,21 @@ public static class RecordText
         // A kernel may be built with one copy of the engine, and load another for its cells.
         var isKernel = assembly == Assembly.GetEntryAssembly()
             && AssemblyLoadContext.GetLoadContext(assembly) != AssemblyLoadContext.GetLoadContext(baseAssembly);
-        var types = canSeeBase && !isKernel ? assembly.GetTypes() : [];
+        var types = canSeeBase && !isKernel ? ListLoadableTypes(assembly) : [];
         return types.ToLookup(type => type.Name);
+    }
+
+    /// <summary>A type may need a missing package, or another thread may still build it.</summary>
+    private static IEnumerable<Type> ListLoadableTypes(Assembly assembly)
+    {
+        try
+        {
+            return assembly.GetTypes();
+        }
+        catch (ReflectionTypeLoadException exception)
+        {
+            return exception.Types.OfType<Type>();
+        }
     }
 
     private static JsonTypeInfo GetCheckedTypeInfo(Type type, string? member = null) =>

@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Reflection.Emit;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -61,6 +63,17 @@ public sealed class RecordTextTests
     {
         Assert.Equal(line, RecordText.Of(record));
         Assert.Equal(record, record is Shape ? RecordText.Parse<Shape>(line) : RecordText.Parse<Message>(line));
+    }
+
+    [Fact]
+    public void A_type_that_cannot_be_loaded_does_not_hinder_the_search_for_a_record()
+    {
+        // A mocking library on another thread has such an unfinished type for a moment.
+        var module = AssemblyBuilder.DefineDynamicAssembly(new("Mocks"), AssemblyBuilderAccess.Run)
+            .DefineDynamicModule("Mocks");
+        module.DefineType("Unfinished", TypeAttributes.Public, typeof(Message));
+
+        Assert.Equal(new Envelope.Prepare(1), RecordText.Parse<Message>(RecordText.Of(new Envelope.Prepare(1))));
     }
 
     [Fact]
