@@ -73,13 +73,19 @@ public sealed class UnfinishedWorkTests
     [Fact]
     public void A_shortened_schedule_hides_no_call_that_is_blocked_before_its_end()
     {
-        var bank = new TransactionCluster(seed: Schedule.FromSeed(0) with { Until = 1.Hours() }).Crash("B");
+        var bank = Boot(0);
 
-        var played = bank.Play(_ => bank.Start("c1", TransactionStories.Transfer).RunUntilDone());
+        var played = bank.Play(Transfer);
 
         Assert.Null(played.Message);
         Assert.Contains("c1 has given up", $"{played}", StringComparison.Ordinal);
+        Assert.Contains("c1 has given up", $"{Explore.Seeds(2, seed => Boot(seed).Play(Transfer))}");
         bank.Restart("B").RunUntilDone();
+
+        static TransactionCluster Boot(Schedule schedule) =>
+            new TransactionCluster(seed: schedule with { Until = 1.Hours() }).Crash("B");
+
+        static void Transfer(TransactionCluster bank) => bank.Start("c1", TransactionStories.Transfer).RunUntilDone();
     }
 
     [Fact]
