@@ -25,7 +25,8 @@ public sealed partial class StepTests
             var step = (test.GetCustomAttribute<StepAttribute>()
                 ?? test.ReflectedType!.GetCustomAttribute<StepAttribute>())?.Name;
             var name = $"{test.ReflectedType!.Name}.{test.Name}";
-            if (step is not null && !commands.Contains(step)) Xunit.Assert.Fail($"{name} names no step of .ci.");
+            if (step is not null && !commands.Contains(step))
+                Xunit.Assert.Fail($"{name} names the step {step}, but no such step of .ci runs this project's tests.");
             if (FindFact(test)!.Explicit && !commands[step ?? ""].Any(command => command.Contains("--explicit on ")))
                 Xunit.Assert.Fail($"{name} is explicit, so give it a [Step] whose command runs explicit tests.");
         });

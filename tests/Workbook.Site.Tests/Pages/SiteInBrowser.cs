@@ -189,7 +189,6 @@ public sealed class OpenPage : IAsyncDisposable
 
     private readonly List<string> _complaints = [];
     private readonly List<string> _requests = [];
-    private readonly List<string> _said = [];
     private ConcurrentBag<IPage>? _windows;
 
     /// <param name="page">The window that it is shown in.</param>
@@ -207,9 +206,6 @@ public sealed class OpenPage : IAsyncDisposable
     public IPage Page { get; }
 
     public IReadOnlyList<string> Complaints => _complaints;
-
-    /// <summary>All that was written to the console.</summary>
-    public IReadOnlyList<string> Said => _said;
 
     public IEnumerable<string> RequestsElsewhere =>
         _requests.Where(
@@ -312,7 +308,6 @@ public sealed class OpenPage : IAsyncDisposable
 
     private void HearConsole(object? sender, IConsoleMessage message)
     {
-        _said.Add(message.Text);
         if (message.Type is "error" or "warning") _complaints.Add(message.Text);
     }
 

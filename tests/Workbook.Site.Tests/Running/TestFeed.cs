@@ -30,12 +30,6 @@ internal sealed class TestFeed
             """);
     }
 
-    /// <summary>The folder that packages are restored into.</summary>
-    internal string Restored =>
-        Environment.GetEnvironmentVariable("NUGET_PACKAGES") is { Length: > 0 } shared
-            ? shared
-            : Path.Combine(_folder.Path, "restored");
-
     /// <summary>Puts a package of one library into the source.</summary>
     internal void Add(string name, string version, string source, (string Name, string Version)? dependency = null)
     {
