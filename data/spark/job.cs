@@ -2,6 +2,7 @@
 #:property PublishAot=false
 #:property PublishSingleFile=true
 #:property SelfContained=true
+#:property PublishDir=../../.workbook/job/
 #:property Nullable=annotations
 using Workbook.Data;
 using Workbook.MapReduce;
