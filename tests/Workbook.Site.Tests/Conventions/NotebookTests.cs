@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Pages;
-using Workbook.Site.Tests.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Conventions;

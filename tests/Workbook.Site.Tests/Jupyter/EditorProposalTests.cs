@@ -1,5 +1,4 @@
 using Workbook.Site.Tests.Pages;
-using Workbook.Site.Tests.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;

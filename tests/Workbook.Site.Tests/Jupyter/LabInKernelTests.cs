@@ -1,4 +1,3 @@
-using Workbook.Site.Tests.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;

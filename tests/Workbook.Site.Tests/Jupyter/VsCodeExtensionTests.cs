@@ -7,7 +7,6 @@ using Markdig;
 using Workbook.Kernel.Jupyter;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Pages;
-using Workbook.Site.Tests.Running;
 using Workbook.Tests.Conventions;
 using Xunit;
 

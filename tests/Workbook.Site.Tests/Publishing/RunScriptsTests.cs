@@ -8,26 +8,26 @@ namespace Workbook.Site.Tests.Publishing;
 
 public sealed class RunScriptsTests : IDisposable
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("workbook-").FullName;
+    private readonly TemporaryFolder _root = new();
 
-    public RunScriptsTests() => Write("notebooks/course.yml", "files: [../data]");
+    public RunScriptsTests() => _root.Write("notebooks/course.yml", "files: [../data]");
 
-    public void Dispose() => Directory.Delete(_root, recursive: true);
+    public void Dispose() => _root.Dispose();
 
     [Fact]
     public async Task The_files_that_notebooks_read_are_packed_once_per_version()
     {
-        Write("data/a.txt", "one");
-        Write("program/runtime-1.js", "the program");
+        _root.Write("data/a.txt", "one");
+        _root.Write("program/runtime-1.js", "the program");
         var first = await WriteAsync("first");
-        var packs = Path.Combine(_root, "cache", "packs");
+        var packs = Path.Combine(_root.Path, "cache", "packs");
         var packed = Assert.Single(Directory.GetFiles(packs));
 
         Assert.Equal(first, await WriteAsync("second"));
         Assert.Equal(Pack("first"), Pack("second"));
         Assert.Equal([packed], Directory.GetFiles(packs));
 
-        Write("data/a.txt", "two");
+        _root.Write("data/a.txt", "two");
         Assert.NotEqual(first, await WriteAsync("third"));
         Assert.NotEqual(Pack("first"), Pack("third"));
     }
@@ -36,13 +36,13 @@ public sealed class RunScriptsTests : IDisposable
     public async Task Hidden_files_and_symbolic_links_among_the_data_are_not_published()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
-        Write("data/open.txt", "for everybody");
-        Write("data/.env", "secret");
-        Write("data/.exam/answers.txt", "secret");
-        Write("private/grades.csv", "secret");
-        File.CreateSymbolicLink(Path.Combine(_root, "data/grades.csv"), "../private/grades.csv");
-        Directory.CreateSymbolicLink(Path.Combine(_root, "data/class"), "../private");
-        Write("program/program-1.js", "the program");
+        _root.Write("data/open.txt", "for everybody");
+        _root.Write("data/.env", "secret");
+        _root.Write("data/.exam/answers.txt", "secret");
+        _root.Write("private/grades.csv", "secret");
+        File.CreateSymbolicLink(Path.Combine(_root.Path, "data/grades.csv"), "../private/grades.csv");
+        Directory.CreateSymbolicLink(Path.Combine(_root.Path, "data/class"), "../private");
+        _root.Write("program/program-1.js", "the program");
 
         await WriteAsync("site");
 
@@ -57,9 +57,9 @@ public sealed class RunScriptsTests : IDisposable
     {
         var folder = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", "Workbook");
         var library = File.ReadAllBytes(Path.Combine(folder, "bin", "Release", "net10.0", "Workbook.dll"));
-        File.WriteAllBytes(Path.Combine(_root, "Workbook.dll"), library);
+        File.WriteAllBytes(Path.Combine(_root.Path, "Workbook.dll"), library);
         WriteNotebook("#r \"../Workbook.dll\"");
-        Write("program/program-1.js", "the program");
+        _root.Write("program/program-1.js", "the program");
 
         await WriteAsync("site");
 
@@ -79,10 +79,10 @@ public sealed class RunScriptsTests : IDisposable
     [Fact]
     public async Task A_library_in_a_private_folder_is_not_published()
     {
-        Write("submissions/Answers.dll", "a student's code");
-        Write("tools/Helpers.dll", "the course's code");
+        _root.Write("submissions/Answers.dll", "a student's code");
+        _root.Write("tools/Helpers.dll", "the course's code");
         WriteNotebook("#r \"../submissions/Answers.dll\"\n#r \"../tools/Helpers.dll\"");
-        Write("program/program-1.js", "the program");
+        _root.Write("program/program-1.js", "the program");
 
         await WriteAsync("site");
 
@@ -93,7 +93,7 @@ public sealed class RunScriptsTests : IDisposable
     /// <summary>The bytes of one of the site's packs, one per character.</summary>
     private string Unpacked(string pack)
     {
-        var parts = Directory.GetFiles(Path.Combine(_root, "site", "assets", "run"), $"{pack}-*.js")
+        var parts = Directory.GetFiles(Path.Combine(_root.Path, "site", "assets", "run"), $"{pack}-*.js")
             .Order(StringComparer.Ordinal)
             .SelectMany(script => Convert.FromBase64String(File.ReadAllText(script).Split('"')[^2]));
         using var zip = new GZipStream(new MemoryStream([.. parts]), CompressionMode.Decompress);
@@ -103,27 +103,20 @@ public sealed class RunScriptsTests : IDisposable
 
     private Task<IReadOnlyList<string>> WriteAsync(string site)
     {
-        Directory.CreateDirectory(Path.Combine(_root, site));
-        var cache = new ContentCache(Path.Combine(_root, "cache"), ignoresOldEntries: false);
-        var page = new ListedPage("a", Path.Combine(_root, "notebooks", "a.ipynb"), Needs: []);
+        Directory.CreateDirectory(Path.Combine(_root.Path, site));
+        var cache = new ContentCache(Path.Combine(_root.Path, "cache"), ignoresOldEntries: false);
+        var page = new ListedPage("a", Path.Combine(_root.Path, "notebooks", "a.ipynb"), Needs: []);
         return RunScripts.WriteAsync(
-            Path.Combine(_root, site),
-            Path.Combine(_root, "program"),
-            new Course(_root, _root) { Parts = [new("", "", [page])] },
+            Path.Combine(_root.Path, site),
+            Path.Combine(_root.Path, "program"),
+            new Course(_root.Path, _root.Path) { Parts = [new("", "", [page])] },
             cache,
             TestContext.Current.CancellationToken);
     }
 
     private string Pack(string site) =>
-        File.ReadAllText(Directory.GetFiles(Path.Combine(_root, site, "assets", "run"), "data-1.*").Single());
+        File.ReadAllText(Directory.GetFiles(Path.Combine(_root.Path, site, "assets", "run"), "data-1.*").Single());
 
     private void WriteNotebook(string code) =>
-        Write("site/a.ipynb", NotebookFile.Format(Running.Sketch.Of(_root, code)));
-
-    private void Write(string path, string text)
-    {
-        var file = Path.Combine(_root, path);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        File.WriteAllText(file, text);
-    }
+        _root.Write("site/a.ipynb", NotebookFile.Format(Running.Sketch.Of(_root.Path, code)));
 }

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Serving;
-using Workbook.Site.Tests.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Publishing;

@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Serving;
-using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 

@@ -3,7 +3,6 @@ using System.Text;
 using Workbook.Data;
 using Workbook.MapReduce;
 using Workbook.Spark;
-using Workbook.Tests.MapReduce;
 using Workbook.Tests.Spark;
 
 namespace Workbook.Tests.Data;
@@ -14,7 +13,7 @@ public sealed class TextFilesTests : IDisposable
     private static readonly Job Echo =
         Job.Map((Line line, Emit<int, string> emit) => emit(0, line.Text)).Identity().WithoutKeys();
 
-    private readonly MapReduceInputs.Folder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 

@@ -1,5 +1,4 @@
 using Workbook.Data;
-using static Workbook.Tests.MapReduce.MapReduceInputs;
 
 namespace Workbook.Tests.Data;
 
@@ -10,7 +9,7 @@ public sealed class TextInputTests
     [Fact]
     public void Each_line_is_read_once_with_its_number_and_offset_wherever_the_file_is_cut()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "ab\r\n\nc\rd\n\r\nlast");
         var length = Text.Measure(file).Length;
 
@@ -27,7 +26,7 @@ public sealed class TextInputTests
     [Fact]
     public void A_file_that_became_shorter_is_refused()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "one\ntwo\nthree\n");
         var split = Split.Whole(file, Text.Measure(file).Length);
         folder.Write("in.txt", "one\ntwo\n");

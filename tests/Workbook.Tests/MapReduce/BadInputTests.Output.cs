@@ -9,7 +9,7 @@ public sealed partial class BadInputTests
     [Fact]
     public void Output_that_exists_is_not_touched()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "new words");
         Directory.CreateDirectory(folder.Output);
         File.WriteAllText($"{folder.Output}/mr-out-0", "old");
@@ -42,7 +42,7 @@ public sealed partial class BadInputTests
     [InlineData("mr-out-7/notes.txt")]
     public void A_file_whose_name_only_begins_like_an_output_is_not_replaced(string name)
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "some words");
         var mine = Path.Combine(folder.Output, name);
         Directory.CreateDirectory(Path.GetDirectoryName(mine)!);
@@ -56,7 +56,7 @@ public sealed partial class BadInputTests
     [Fact]
     public void A_failed_job_leaves_the_output_that_it_was_to_replace()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "some words");
         Words.Run([file], folder.Output, 1);
         var failing = Job.Map((Line _, Emit<string, int> emit) => emit("", 1))
@@ -74,7 +74,7 @@ public sealed partial class BadInputTests
     [InlineData(9)]
     public void A_canceled_job_leaves_nothing(int afterTasks)
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", Zipf("z", 50_000, 100, 1).Bytes);
         using var cancel = new CancellationTokenSource();
         var options = new RunOptions
@@ -91,7 +91,7 @@ public sealed partial class BadInputTests
     [Fact]
     public void Missing_parents_of_the_output_are_created_only_by_a_job_that_succeeds()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "a");
         var output = $"{folder.Path}/new/deep/out";
         var failing = Job.Map((Line line, Emit<int, int> emit) => emit(int.Parse(line.Text), 1)).Identity();
@@ -106,7 +106,7 @@ public sealed partial class BadInputTests
     [Fact]
     public void The_next_job_with_the_same_output_removes_the_files_of_a_killed_job()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "a");
         var left = Directory.CreateDirectory($"{folder.Path}/.out.unfinished-0123");
         File.WriteAllText($"{left.FullName}/lock", "");
@@ -123,7 +123,7 @@ public sealed partial class BadInputTests
     [Fact, Slow]
     public void A_full_disk_is_reported_and_left_clean()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", Zipf("z", 3_000_000, 100_000, 1).Bytes);
         var disk = Directory.CreateDirectory($"{folder.Path}/disk").FullName;
         Assert.SkipUnless(

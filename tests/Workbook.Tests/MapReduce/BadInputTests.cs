@@ -14,7 +14,7 @@ public sealed partial class BadInputTests
     [Fact]
     public void A_missing_input_file_is_named_before_anything_is_written()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var there = folder.Write("there.txt", "a");
 
         Assert.StartsWith(
@@ -35,7 +35,7 @@ public sealed partial class BadInputTests
     [Fact, Slow]
     public void An_unreadable_input_file_is_named()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("secret.txt", "a");
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.None);
         Assert.SkipWhen(
@@ -50,7 +50,7 @@ public sealed partial class BadInputTests
     [Fact]
     public void Numbers_of_zero_are_refused()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "a");
 
         Assert.Equal(
@@ -80,7 +80,7 @@ public sealed partial class BadInputTests
     [InlineData(30L)]
     public void A_map_function_that_throws_is_reported_with_file_and_line(long? splitSize)
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var good = folder.Write("good.txt", "1\n2\n");
         var bad = folder.Write(
             "bad.txt", string.Concat(Enumerable.Range(1, 20).Select(i => i == 13 ? "thirteen\r\n" : $"{i}\n")));
@@ -100,7 +100,7 @@ public sealed partial class BadInputTests
     [Fact]
     public void A_reduce_function_that_throws_is_reported_with_its_key()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var file = folder.Write("in.txt", "a b c");
         var job = Job.Map((Line line, Emit<string, int> emit) => { foreach (var word in line.Words()) emit(word, 0); })
                      .Reduce((word, zeros) => word == "b" ? 1 / zeros.Sum() : 1);

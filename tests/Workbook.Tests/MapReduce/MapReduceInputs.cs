@@ -52,29 +52,15 @@ internal static class MapReduceInputs
             .Select(r => job.RunReduceTask([.. maps.Select(map => (ReadOnlyMemory<byte>)map.Segments[r])]).Output)];
     }
 
-    /// <summary>A folder of its own for a test, removed with everything in it.</summary>
-    public sealed class Folder : IDisposable
+    extension(TemporaryFolder folder)
     {
-        public string Path { get; } = Directory.CreateTempSubdirectory("mapreduce-test-").FullName;
-
-        public string Output => System.IO.Path.Combine(Path, "out");
-
-        public string Write(string name, byte[] bytes)
-        {
-            var path = System.IO.Path.Combine(Path, name);
-            File.WriteAllBytes(path, bytes);
-            return path;
-        }
-
-        public string Write(string name, string text) => Write(name, Encoding.UTF8.GetBytes(text));
+        public string Output => Path.Combine(folder.Path, "out");
 
         public IReadOnlyList<string> Write(IEnumerable<InputFile> files) =>
-            [.. files.Select(file => Write(file.Name, file.Bytes))];
+            [.. files.Select(file => folder.Write(file.Name, file.Bytes))];
 
         /// <summary>The folder's other entries, including hidden ones.</summary>
         public IEnumerable<string> Others(params string[] known) =>
-            Directory.EnumerateFileSystemEntries(Path).Select(entry => System.IO.Path.GetFileName(entry)).Except(known);
-
-        public void Dispose() => Directory.Delete(Path, recursive: true);
+            Directory.EnumerateFileSystemEntries(folder.Path).Select(entry => Path.GetFileName(entry)).Except(known);
     }
 }

@@ -79,7 +79,7 @@ public sealed class OracleTests
     [MemberData(nameof(Applications))]
     public void The_real_engine_gives_what_the_sequential_program_gives(string application)
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var files = folder.Write(Inputs.Where(file => file.Name != "not utf8.bin"));
         foreach (var (reducers, splitSize) in new[] { (1, (long?)null), (3, 2_000), (10, 10_000) })
         {

@@ -5,7 +5,7 @@ namespace Workbook.Tests.MapReduce;
 /// <summary>Jobs with the types that a reader chooses without a guide.</summary>
 public sealed class OrdinaryTypeTests : IDisposable
 {
-    private readonly MapReduceInputs.Folder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     private sealed record Total(int Count, decimal Sum, List<char> Letters);
 

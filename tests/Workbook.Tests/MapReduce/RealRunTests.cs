@@ -8,7 +8,7 @@ public sealed class RealRunTests
     [Fact]
     public void The_output_is_files_mr_out_0_to_R_minus_1_and_nothing_else_is_left()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var input = folder.Write("in.txt", "a b\nb\na c\n");
 
         var result = Jobs.WordCount.Run([input], folder.Output, reducers: 3);
@@ -22,7 +22,7 @@ public sealed class RealRunTests
     [Fact]
     public void Pairs_keep_their_types_even_if_their_lines_look_the_same()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var job = Job.Map((Line line, Emit<string, (string, double)> emit) =>
             emit(line.Text.Split(',')[0], (line.Text.Split(',')[1], 1 / 3.0))).Identity();
 
@@ -34,7 +34,7 @@ public sealed class RealRunTests
     [Fact]
     public void A_result_shows_its_largest_numbers_with_ties_in_the_order_of_keys()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
 
         var result = Jobs.WordCount.Run(folder.Write("in.txt", "k j i h g f e d c b a z z"));
 
@@ -45,7 +45,7 @@ public sealed class RealRunTests
     [Fact]
     public void Every_task_is_in_the_result_with_its_worker_and_its_times()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var input = folder.Write("in.txt", Zipf("z", 40_000, 100, 1).Bytes);
 
         var result = Jobs.WordCount.Run(
@@ -67,7 +67,7 @@ public sealed class RealRunTests
     [Fact]
     public void Without_an_output_folder_the_output_is_temporary()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var input = folder.Write("in.txt", "a b\nb");
 
         var first = Jobs.WordCount.Run([input], reducers: 1);
@@ -81,7 +81,7 @@ public sealed class RealRunTests
     [Fact]
     public void Progress_ends_with_all_tasks_done()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var input = folder.Write("in.txt", Zipf("z", 40_000, 100, 1).Bytes);
         var seen = new List<JobProgress>();
 
@@ -98,7 +98,7 @@ public sealed class RealRunTests
     [Fact, Slow]
     public void A_small_file_is_a_task_of_its_own_but_thousands_share_tasks()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var few = Enumerable.Range(0, 8).Select(i => folder.Write($"{i}.txt", $"word{i} common\n")).ToList();
         Assert.Equal(8, Jobs.WordCount.Run(few).Tasks.Count(task => task.Kind == TaskKind.Map));
 
@@ -115,7 +115,7 @@ public sealed class RealRunTests
     [Fact]
     public void More_map_tasks_than_a_merge_can_take_at_once_are_merged_in_rounds()
     {
-        using var folder = new Folder();
+        using var folder = new TemporaryFolder();
         var input = folder.Write("in.txt", Zipf("z", 30_000, 200, 1).Bytes);
         var inOrder = Job.Map((Line line, Emit<int, long> emit) => emit((int)(line.Offset % 3), line.Offset))
             .Reduce((_, offsets) => string.Join(',', offsets));

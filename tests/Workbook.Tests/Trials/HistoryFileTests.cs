@@ -11,9 +11,9 @@ public sealed class HistoryFileTests : IDisposable
 {
     private const string Written = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+    private readonly TemporaryFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("", "")]
@@ -22,23 +22,24 @@ public sealed class HistoryFileTests : IDisposable
     [InlineData("INFO\t[jepsen worker 1] jepsen.print: ", "INFO\t[main] jepsen.util: Relative time begins now\n")]
     public void A_stale_read_is_found_among_faults_errors_and_keys(string logger, string opening)
     {
-        Assert.Equal(Verdict.No, HistoryFile.Check(Write("stale", opening + Run(2, logger))).Verdict);
-        Assert.StartsWith("yes (5 operations", $"{HistoryFile.Check(Write("fresh", opening + Run(3, logger)))}");
+        Assert.Equal(Verdict.No, HistoryFile.Check(_folder.Write("stale", opening + Run(2, logger))).Verdict);
+        var fresh = _folder.Write("fresh", opening + Run(3, logger));
+        Assert.StartsWith("yes (5 operations", $"{HistoryFile.Check(fresh)}");
     }
 
     [Fact]
     public void A_store_means_the_most_complete_file_of_its_latest_run()
     {
-        Directory.CreateDirectory(Path.Combine(_folder, "latest"));
-        Write("latest/history.txt", Run(2));
-        Assert.Equal(Verdict.No, HistoryFile.Check(_folder).Verdict);
+        Directory.CreateDirectory(Path.Combine(_folder.Path, "latest"));
+        _folder.Write("latest/history.txt", Run(2));
+        Assert.Equal(Verdict.No, HistoryFile.Check(_folder.Path).Verdict);
 
-        Write("latest/history.edn", """
+        _folder.Write("latest/history.edn", """
             {:process :nemesis, :type :info, :f [:db :kill], :value #:db{:at "jepsen.util - 1"}}
             {:process 0, :type :invoke, :f :txn, :value [[:append 1 2] [:r 1 nil]]}
             {:process 0, :type :ok, :f :txn, :value [[:append 1 2] [:r 1 [2]]]}
             """);
-        Assert.StartsWith("yes (1 transaction", $"{HistoryFile.Check(_folder)}");
+        Assert.StartsWith("yes (1 transaction", $"{HistoryFile.Check(_folder.Path)}");
     }
 
     [Theory]
@@ -47,21 +48,21 @@ public sealed class HistoryFileTests : IDisposable
     [InlineData("utf-16BE")]
     public void A_byte_order_mark_names_the_encoding(string name) => Assert.Equal(
         Verdict.No,
-        HistoryFile.Check(Write("marked", Encoding.GetEncoding(name).GetBytes($"\uFEFF{Run(2)}"))).Verdict);
+        HistoryFile.Check(_folder.Write("marked", Encoding.GetEncoding(name).GetBytes($"\uFEFF{Run(2)}"))).Verdict);
 
     [Fact]
     public void A_log_may_be_in_the_code_page_of_its_machine() => Assert.Equal(
         Verdict.No,
-        HistoryFile.Check(Write("log", Encoding.Latin1.GetBytes(Run(2, "[Zoë] jepsen.util: ")))).Verdict);
+        HistoryFile.Check(_folder.Write("log", Encoding.Latin1.GetBytes(Run(2, "[Zoë] jepsen.util: ")))).Verdict);
 
     [Fact]
     public void A_packed_file_is_read_only_if_it_is_whole()
     {
         var (first, second) = (Gzip(Encoding.UTF8.GetBytes(Run(3))), Gzip(Encoding.UTF8.GetBytes(Run(2))));
 
-        Assert.Equal(Run(3) + Run(2), HistoryFile.ReadText(Write("whole.gz", [.. first, .. second])));
-        Refused(Write("damaged.gz", [.. first, .. second[1..]]), "gzip");
-        for (var length = 2; length < first.Length; length++) Refused(Write("cut.gz", first[..length]), "gzip");
+        Assert.Equal(Run(3) + Run(2), HistoryFile.ReadText(_folder.Write("whole.gz", [.. first, .. second])));
+        Refused(_folder.Write("damaged.gz", [.. first, .. second[1..]]), "gzip");
+        for (var length = 2; length < first.Length; length++) Refused(_folder.Write("cut.gz", first[..length]), "gzip");
     }
 
     [Theory]
@@ -84,7 +85,7 @@ public sealed class HistoryFileTests : IDisposable
     [InlineData("surrogate.txt", "ÿþa\0\0Øb\0", "bytes that its encoding doesn't allow")]
     [InlineData("run.zip", "PK\u0003\u0004", "unpack it")]
     public void Other_files_are_refused_by_name(string name, string content, string advice) =>
-        Refused(Write(name, Encoding.Latin1.GetBytes(content)), advice);
+        Refused(_folder.Write(name, Encoding.Latin1.GetBytes(content)), advice);
 
     [Theory]
     [InlineData("T1: r x 0, w x 1", "sequential", "transactions, but sequential is about single operations; use")]
@@ -100,16 +101,17 @@ public sealed class HistoryFileTests : IDisposable
 
     [Fact]
     public void A_history_without_reads_gets_no_yes() =>
-        Assert.Equal(Verdict.Unknown, HistoryFile.Check(Write("writes", Written)).Verdict);
+        Assert.Equal(Verdict.Unknown, HistoryFile.Check(_folder.Write("writes", Written)).Verdict);
 
     [Fact]
     public void A_named_model_judges_a_history_with_only_reads() => Assert.Equal(
-        Verdict.No, HistoryFile.Check(Write("set", "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t#{1}"), "set").Verdict);
+        Verdict.No,
+        HistoryFile.Check(_folder.Write("set", "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t#{1}"), "set").Verdict);
 
     [Fact]
     public void A_cell_is_told_which_argument_would_help()
     {
-        var path = Write("zero", "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t0\n" + Written);
+        var path = _folder.Write("zero", "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t0\n" + Written);
 
         Assert.EndsWith("try initially: \"0\".", $"{HistoryFile.Check(path)}");
         Assert.Contains("try initially", HistoryFile.Check(path).ToMimeBundle().Html);
@@ -124,7 +126,7 @@ public sealed class HistoryFileTests : IDisposable
         var answer = HistoryFile.Check(Repository.FullPath($"data/histories/{broken}.txt"));
 
         Assert.Equal(Verdict.No, answer.Verdict);
-        Assert.Equal(Verdict.No, HistoryFile.Check(Write("part", answer.WriteCounterexample())).Verdict);
+        Assert.Equal(Verdict.No, HistoryFile.Check(_folder.Write("part", answer.WriteCounterexample())).Verdict);
         Assert.Equal(Verdict.Yes, HistoryFile.Check(Repository.FullPath($"data/histories/{repaired}.txt")).Verdict);
     }
 
@@ -160,14 +162,5 @@ public sealed class HistoryFileTests : IDisposable
         var message = Assert.Throws<InvalidDataException>(() => HistoryFile.Check(path)).Message;
         Assert.Contains(path, message);
         Assert.Contains(advice, message);
-    }
-
-    private string Write(string name, string text) => Write(name, Encoding.UTF8.GetBytes(text));
-
-    private string Write(string name, byte[] bytes)
-    {
-        var path = Path.Combine(_folder, name);
-        File.WriteAllBytes(path, bytes);
-        return path;
     }
 }

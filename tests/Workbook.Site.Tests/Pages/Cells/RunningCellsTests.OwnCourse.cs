@@ -1,7 +1,6 @@
 using Microsoft.Playwright;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
-using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Workbook.Site.Pages;
-using Workbook.Site.Tests.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;

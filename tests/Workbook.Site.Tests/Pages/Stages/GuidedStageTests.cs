@@ -3,7 +3,6 @@ using Workbook.Draw;
 using Workbook.Raft;
 using Workbook.Sim;
 using Workbook.Site.Tests.Jupyter;
-using Workbook.Site.Tests.Running;
 using Workbook.Stages;
 using Workbook.Topics;
 using Xunit;

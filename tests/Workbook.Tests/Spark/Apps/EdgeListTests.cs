@@ -8,9 +8,9 @@ namespace Workbook.Tests.Spark.Apps;
 /// <summary>A file with a graph is read correctly, or refused with the way out.</summary>
 public sealed class EdgeListTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("links-").FullName;
+    private readonly TemporaryFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("# Nodes: 3, \"votes\n# FromNodeId\tToNodeId\r\n1\t2\r\n\r\n 2  3 ", "1>2 2>3")]
@@ -114,23 +114,19 @@ public sealed class EdgeListTests : IDisposable
     [Fact]
     public void The_files_of_a_folder_may_be_compressed_but_must_have_the_same_columns()
     {
-        File.WriteAllText(Path.Combine(_folder, "edges-1.csv"), "from,to\nä,b", Encoding.Unicode);
-        using (var packed = new GZipStream(File.Create(Path.Combine(_folder, "edges-2.gz")), CompressionMode.Compress))
+        File.WriteAllText(Path.Combine(_folder.Path, "edges-1.csv"), "from,to\nä,b", Encoding.Unicode);
+        var packedFile = Path.Combine(_folder.Path, "edges-2.gz");
+        using (var packed = new GZipStream(File.Create(packedFile), CompressionMode.Compress))
             packed.Write("from,to\nb,c"u8);
-        Assert.Equal("ä>b b>c", Shown(EdgeList.Read(_folder)));
+        Assert.Equal("ä>b b>c", Shown(EdgeList.Read(_folder.Path)));
 
         Write("id,label\n1,b");
 
-        Assert.Contains("different columns", Assert.Throws<SparkException>(() => EdgeList.Read(_folder)).Message);
-        Assert.Equal("ä>b b>c", Shown(EdgeList.Read(Path.Combine(_folder, "edges*"))));
+        Assert.Contains("different columns", Assert.Throws<SparkException>(() => EdgeList.Read(_folder.Path)).Message);
+        Assert.Equal("ä>b b>c", Shown(EdgeList.Read(Path.Combine(_folder.Path, "edges*"))));
     }
 
     private static string Shown(EdgeList list) => string.Join(' ', list.Links.Select(link => $"{link.From}>{link.To}"));
 
-    private string Write(string text)
-    {
-        var file = Path.Combine(_folder, "links.txt");
-        File.WriteAllText(file, text);
-        return file;
-    }
+    private string Write(string text) => _folder.Write("links.txt", text);
 }

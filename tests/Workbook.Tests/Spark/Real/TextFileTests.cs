@@ -6,9 +6,9 @@ namespace Workbook.Tests.Spark.Real;
 /// <summary>Lines of files, however they are cut into parts.</summary>
 public sealed class TextFileTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("workbook-text-").FullName;
+    private readonly TemporaryFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("")]
@@ -22,7 +22,7 @@ public sealed class TextFileTests : IDisposable
     [InlineData("\r\n\rx\r\n")]
     public void Every_number_of_partitions_gives_the_same_lines(string text)
     {
-        var file = Write("in.txt", text);
+        var file = _folder.Write("in.txt", text);
         var lines = text.ReplaceLineEndings("\n").Split('\n').ToList();
         if (lines[^1].Length == 0) lines.RemoveAt(lines.Count - 1);
         for (var partitions = 1; partitions <= Encoding.UTF8.GetByteCount(text) + 2; partitions++)
@@ -37,30 +37,30 @@ public sealed class TextFileTests : IDisposable
     public void Lines_longer_than_any_buffer_are_whole()
     {
         string[] lines = [new('a', 700_000), "", new('b', 300_001), "c"];
-        var file = Write("in.txt", string.Join('\n', lines));
+        var file = _folder.Write("in.txt", string.Join('\n', lines));
         Assert.Equal(lines, SparkInputs.Context().TextFile(file, 5).Collect());
     }
 
     [Fact]
     public void A_byte_order_mark_is_no_part_of_the_first_line()
     {
-        File.WriteAllBytes(Path.Combine(_folder, "mark.txt"), [.. Encoding.UTF8.Preamble, .. "a\nb"u8]);
-        Assert.Equal(["a", "b"], SparkInputs.Context().TextFile(Path.Combine(_folder, "mark.txt"), 2).Collect());
+        File.WriteAllBytes(Path.Combine(_folder.Path, "mark.txt"), [.. Encoding.UTF8.Preamble, .. "a\nb"u8]);
+        Assert.Equal(["a", "b"], SparkInputs.Context().TextFile(Path.Combine(_folder.Path, "mark.txt"), 2).Collect());
     }
 
     [Fact]
     public void A_folder_is_read_file_by_file_in_the_order_of_names()
     {
-        Write("b.txt", "3\n4\n");
-        Write("a.txt", "1\n2");
-        Write("c.txt", "");
-        Write(".hidden", "no");
+        _folder.Write("b.txt", "3\n4\n");
+        _folder.Write("a.txt", "1\n2");
+        _folder.Write("c.txt", "");
+        _folder.Write(".hidden", "no");
         var spark = SparkInputs.Context();
         foreach (var partitions in new[] { 1, 3, 40 })
-            Assert.Equal(["1", "2", "3", "4"], spark.TextFile(_folder, partitions).Collect());
+            Assert.Equal(["1", "2", "3", "4"], spark.TextFile(_folder.Path, partitions).Collect());
         Assert.Equal(7, spark.LastJob.SourceBytes);
-        Directory.CreateDirectory(Path.Combine(_folder, "empty"));
-        var refused = Assert.Throws<SparkException>(() => spark.TextFile(Path.Combine(_folder, "empty")));
+        Directory.CreateDirectory(Path.Combine(_folder.Path, "empty"));
+        var refused = Assert.Throws<SparkException>(() => spark.TextFile(Path.Combine(_folder.Path, "empty")));
         Assert.Contains("empty has no files to read", refused.Message, StringComparison.Ordinal);
     }
 
@@ -70,7 +70,7 @@ public sealed class TextFileTests : IDisposable
     [InlineData(9)]
     public void A_malformed_line_is_named_with_its_file_and_number(int partitions)
     {
-        var file = Write(
+        var file = _folder.Write(
             "numbers.txt",
             string.Join('\n', Enumerable.Range(1, 5_000).Select(number => number == 4_321 ? "4321x" : $"{number}")));
         var spark = SparkInputs.Context();
@@ -87,7 +87,7 @@ public sealed class TextFileTests : IDisposable
     [Fact]
     public void A_file_that_goes_away_between_two_actions_is_missed_in_a_sentence()
     {
-        var file = Write("in.txt", "a\n");
+        var file = _folder.Write("in.txt", "a\n");
         var lines = SparkInputs.Context().TextFile(file);
         Assert.Equal(1, lines.Count());
         File.Delete(file);
@@ -100,17 +100,10 @@ public sealed class TextFileTests : IDisposable
     [Fact]
     public void A_large_file_has_parts_of_at_most_64_MB()
     {
-        var file = Path.Combine(_folder, "large");
+        var file = Path.Combine(_folder.Path, "large");
         File.WriteAllText(file, new string('a', 1 << 20));
         using (var stream = File.OpenWrite(file)) stream.SetLength(200L << 20);
         Assert.Equal(4, SparkInputs.Context().TextFile(file, 1).Partitions);
         Assert.Equal(9, SparkInputs.Context().TextFile(file, 9).Partitions);
-    }
-
-    private string Write(string name, string text)
-    {
-        var file = Path.Combine(_folder, name);
-        File.WriteAllText(file, text);
-        return file;
     }
 }

@@ -1,4 +1,6 @@
-namespace Workbook.Site.Tests.Running;
+using System.Text;
+
+namespace Workbook;
 
 /// <summary>A folder of its own for one test, with a name that breaks what is not quoted.</summary>
 internal sealed class TemporaryFolder : IDisposable
@@ -6,11 +8,13 @@ internal sealed class TemporaryFolder : IDisposable
     internal string Path { get; } = Directory.CreateDirectory(System.IO.Path.Combine(
         System.IO.Path.GetTempPath(), $"O'Brien, 课程 & “ünï” {Guid.NewGuid():N}"[..40])).FullName;
 
-    internal string Write(string name, string text)
+    internal string Write(string name, string text) => Write(name, Encoding.UTF8.GetBytes(text));
+
+    internal string Write(string name, byte[] bytes)
     {
         var path = System.IO.Path.Combine(Path, name);
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, text);
+        File.WriteAllBytes(path, bytes);
         return path;
     }
 
