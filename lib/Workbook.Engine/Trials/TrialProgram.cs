@@ -39,7 +39,7 @@ public static class TrialProgram
 
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.Version.Major}\n{source}"));
         var folder = Path.Combine(CreateCacheFolder(), Convert.ToHexStringLower(hash)[..FolderNameLength]);
-        if (!Directory.Exists(folder)) await Publish(source, folder);
+        if (!Directory.Exists(folder)) await Compile(source, folder);
 
         var dotnet = QuoteForShell(Find("dotnet"));
         var server = QuoteForShell(Path.Combine(folder, "server.dll"));
@@ -117,15 +117,18 @@ public static class TrialProgram
     /// Builds in a temporary folder, and then renames the result. So an interrupted build never
     /// leaves half a program in the cache.
     /// </summary>
-    private static async Task Publish(string source, string folder)
+    private static async Task Compile(string source, string folder)
     {
         var workFolder = Directory.CreateDirectory($"{folder}-{Guid.NewGuid():N}").FullName;
         try
         {
             await File.WriteAllTextAsync(Path.Combine(workFolder, "server.cs"), source);
+
+            // The command `publish` and the option -o both fail if the path has an apostrophe.
             string[] arguments =
             [
-                "publish", "server.cs", "-o", "out", "-v", "q", "-p:PublishAot=false", "--disable-build-servers",
+                "build", "server.cs", "-c", "Release", "-v", "q", "-p:OutDir=out/", "-p:PublishAot=false",
+                "--disable-build-servers",
             ];
             using var build = OsProcess.Start(new ProcessStartInfo(Find("dotnet"), arguments)
             {
