@@ -89,6 +89,18 @@ public sealed class UnfinishedWorkTests
     }
 
     [Fact]
+    public void A_clients_error_is_named_rather_than_the_timeout_that_follows_it()
+    {
+        var explored = Explore.Seeds(2, seed => new ZooKeeperCluster(seed: seed with { Until = 1.Hours() }).Play(zk =>
+        {
+            zk.Do("c1", client => client.Create("/no/parent")).RunFor(5.Seconds());
+            throw new TimeoutException("The node did not appear.");
+        }));
+
+        Assert.Contains("NoNode", $"{explored}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_scenario_that_blocks_an_exploration_is_drawn()
     {
         var error = Assert.Throws<ScenarioException>(() => Explore.Seeds(2, schedule =>
