@@ -57,7 +57,7 @@ public sealed class RunScriptsTests : IDisposable
     {
         var folder = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", "Workbook");
         var library = File.ReadAllBytes(Path.Combine(folder, "bin", "Release", "net10.0", "Workbook.dll"));
-        File.WriteAllBytes(Path.Combine(_root.Path, "Workbook.dll"), library);
+        _root.Write("Workbook.dll", library);
         WriteNotebook("#r \"../Workbook.dll\"");
         _root.Write("program/program-1.js", "the program");
 

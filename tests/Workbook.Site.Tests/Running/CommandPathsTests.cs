@@ -54,8 +54,7 @@ public sealed class CommandPathsTests : IDisposable
         var ended = await Task.WhenAll(((string[])["render", "run sum.dib", $"check {_history}"])
             .Select(async command =>
             {
-                var program = CommandLine.Program;
-                string[] line = ["-c", $"dotnet exec \"$0\" {command} > /dev/full", program];
+                string[] line = ["-c", $"dotnet exec \"$0\" {command} > /dev/full", CommandLine.Program];
                 var shell = new Command("sh").WithArguments(line).WithWorkingDirectory(_repository.Root);
                 var (exitCode, _, errors) = await CommandLine.RunAsync(shell);
                 return (exitCode, errors);

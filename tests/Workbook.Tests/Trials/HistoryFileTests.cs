@@ -30,7 +30,6 @@ public sealed class HistoryFileTests : IDisposable
     [Fact]
     public void A_store_means_the_most_complete_file_of_its_latest_run()
     {
-        Directory.CreateDirectory(Path.Combine(_folder.Path, "latest"));
         _folder.Write("latest/history.txt", Run(2));
         Assert.Equal(Verdict.No, HistoryFile.Check(_folder.Path).Verdict);
 

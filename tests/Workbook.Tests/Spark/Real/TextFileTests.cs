@@ -44,8 +44,8 @@ public sealed class TextFileTests : IDisposable
     [Fact]
     public void A_byte_order_mark_is_no_part_of_the_first_line()
     {
-        File.WriteAllBytes(Path.Combine(_folder.Path, "mark.txt"), [.. Encoding.UTF8.Preamble, .. "a\nb"u8]);
-        Assert.Equal(["a", "b"], SparkInputs.Context().TextFile(Path.Combine(_folder.Path, "mark.txt"), 2).Collect());
+        var file = _folder.Write("mark.txt", [.. Encoding.UTF8.Preamble, .. "a\nb"u8]);
+        Assert.Equal(["a", "b"], SparkInputs.Context().TextFile(file, 2).Collect());
     }
 
     [Fact]
@@ -100,8 +100,7 @@ public sealed class TextFileTests : IDisposable
     [Fact]
     public void A_large_file_has_parts_of_at_most_64_MB()
     {
-        var file = Path.Combine(_folder.Path, "large");
-        File.WriteAllText(file, new string('a', 1 << 20));
+        var file = _folder.Write("large", new string('a', 1 << 20));
         using (var stream = File.OpenWrite(file)) stream.SetLength(200L << 20);
         Assert.Equal(4, SparkInputs.Context().TextFile(file, 1).Partitions);
         Assert.Equal(9, SparkInputs.Context().TextFile(file, 9).Partitions);
