@@ -4,11 +4,28 @@ description: Run every system of MIT 6.824, switch off a rule, and see what brea
 tagline: MIT's course 6.824, in your browser
 headline: Learn distributed systems by breaking them.
 
-# Cells can read these files in the page.
+# Cells can read these files in the page. Each has its own line, so that your files in data stay private.
 files:
-  - ../data/harbour
-  - ../data/histories/*.txt
-  - ../data/spark
+  - ../data/harbour/1871.txt
+  - ../data/harbour/1872.txt
+  - ../data/harbour/1873.txt
+  - ../data/harbour/1874.txt
+  - ../data/harbour/1875.txt
+  - ../data/harbour/1876.txt
+  - ../data/harbour/1877.txt
+  - ../data/harbour/1878.txt
+  - ../data/histories/etcd-fenced.txt
+  - ../data/histories/etcd-late.txt
+  - ../data/histories/postgres-lost.txt
+  - ../data/histories/postgres-repeatable.txt
+  - ../data/histories/redis-lost.txt
+  - ../data/histories/redis-waits.txt
+  - ../data/histories/shop-locked.txt
+  - ../data/histories/shop-stale.txt
+  - ../data/spark/job.cs
+  - ../data/spark/links.txt
+  - ../data/spark/mapreduce.py
+  - ../data/spark/pagerank.py
 
 parts:
   - title: Many machines

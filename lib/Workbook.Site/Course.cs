@@ -12,8 +12,11 @@ public sealed record CourseCover(string Title, string Description = "", string T
     /// <summary>The language of the course's own pages, as a tag such as <c>pt-BR</c>.</summary>
     public string Language { get; init; } = "en";
 
-    /// <summary>Whether the site is our course, and not an instructor's or a single page.</summary>
-    public bool IsOurCourse { get; init; } = true;
+    /// <summary>The words in which the site says who has made it.</summary>
+    public SiteNotices Notices { get; init; } = SiteNotices.OfWorkbook;
+
+    /// <summary>Whether all copies of the site on one host share a reader's work.</summary>
+    public bool SharesSavedWork { get; init; } = true;
 }
 
 /// <summary>A page of a course.</summary>
@@ -42,22 +45,20 @@ internal sealed record Course(string Root, string WorkbookRoot)
     /// <summary>The names of the pages that the site makes itself.</summary>
     public IReadOnlyList<string> TakenNames { get; init; } = [];
 
-    public CourseCover Cover { get; init; } = new(Path.GetFileName(Root)) { IsOurCourse = Root == WorkbookRoot };
+    public PublishingPolicy Policy { get; init; } = PublishingPolicy.ForCourse(Root, WorkbookRoot);
 
-    /// <inheritdoc cref="Publishing.RenderOptions.SinglePage"/>
-    public string? SinglePage { get; init; }
-
-    public bool IsSinglePage => SinglePage is not null;
+    public CourseCover Cover { get => field ?? Policy.Cover; init; }
 
     /// <summary>The site's public address; null if it is unknown.</summary>
     public string? Address { get; init; }
-
-    public bool HasSolutions { get; init; } = true;
 
     public IReadOnlyList<ListedPart> Parts { get; init; } = [];
 
     /// <summary>The entries of <c>files:</c>, which start at <see cref="CourseFileFolder"/>.</summary>
     public IReadOnlyList<string> FilePatterns { get; init; } = [];
+
+    /// <summary>The full paths of the author's notebooks and texts, whether listed or not.</summary>
+    public IReadOnlyList<string> Texts { get; init; } = [];
 
     /// <summary>The full paths of the notebooks that have no page.</summary>
     public IReadOnlyList<string> LeftOut { get; init; } = [];
@@ -74,18 +75,14 @@ internal sealed record Course(string Root, string WorkbookRoot)
     /// <summary>The pages in reading order.</summary>
     public IEnumerable<ListedPage> Pages => Parts.SelectMany(part => part.Pages);
 
-    /// <summary>Whether the course is the one in the workbook's repository.</summary>
-    public bool IsWorkbook => Root == WorkbookRoot;
+    /// <inheritdoc cref="PublishingPolicy.CourseFileFolder"/>
+    public string CourseFileFolder => Policy.CourseFileFolder;
 
-    /// <summary>The folder of <c>course.yml</c>.</summary>
-    public string CourseFileFolder => IsWorkbook ? Lectures : Root;
-
-    /// <summary>The folder of the cache. A single page leaves none beside its file.</summary>
-    public string StateFolder => Path.Combine(IsSinglePage ? WorkbookRoot : Root, ".workbook");
+    /// <summary>The folder of the cache.</summary>
+    public string StateFolder => Path.Combine(Root, ".workbook");
 
     /// <summary>The site's folder, unless the user chooses another.</summary>
-    public string DefaultSite =>
-        SinglePage is null ? Path.Combine(Root, "site") : $"{Path.ChangeExtension(SinglePage, extension: null)}-site";
+    public string DefaultSite => Path.Combine(Root, "site");
 
     /// <summary>The folder of the workbook's own lectures.</summary>
     public string Lectures => Path.Combine(WorkbookRoot, "notebooks");
@@ -98,7 +95,7 @@ internal sealed record Course(string Root, string WorkbookRoot)
     {
         get
         {
-            var settings = $"{Cover} {HasSolutions} {string.Join('\n', LeftOut)} {string.Join('\n', FilePatterns)}";
+            var settings = $"{Cover} {Policy.Solutions} {string.Join('\n', [.. LeftOut, .. FilePatterns])}";
             var pages =
                 from part in Parts
                 from page in part.Pages
@@ -110,7 +107,6 @@ internal sealed record Course(string Root, string WorkbookRoot)
     /// <summary>A page's file as its author knows it: <c>week-2/gossip.ipynb</c>.</summary>
     public string LabelOf(string file)
     {
-        if (file == SinglePage) return Path.GetFileName(file);
         if (IsLecture(file)) return GetRelativePath(Lectures, file);
         if (IsGuide(file)) return GetRelativePath(Guides, file);
         return GetRelativePath(CourseFileFolder, file);
@@ -123,8 +119,7 @@ internal sealed record Course(string Root, string WorkbookRoot)
     public string NameOf(string file)
     {
         var name = Path.ChangeExtension(LabelOf(file), extension: null).Replace('/', '-');
-        var isTaken = !Cover.IsOurCourse && TakenNames.Contains(name.ToLowerInvariant());
-        return isTaken ? $"{name.ToLowerInvariant()}-page" : name;
+        return TakenNames.Contains(name.ToLowerInvariant()) ? $"{name.ToLowerInvariant()}-page" : name;
     }
 
     /// <summary>Cuts a part without a title wherever the folder of its pages changes.</summary>
@@ -143,28 +138,22 @@ internal sealed record Course(string Root, string WorkbookRoot)
         return groups.Select(group => new ListedPart(group.Folder, Description: "", group.Pages));
     }
 
-    /// <summary>The public path of a page's file.</summary>
-    public string PublicPathOf(string file)
-    {
-        if (IsWorkbook || IsLecture(file) || IsGuide(file)) return GetRelativePath(WorkbookRoot, file);
-        return $"{InstructorFolder}/{GetRelativePath(Root, file)}";
-    }
+    /// <summary>The public path of one of our pages, or of a file in <see cref="Root"/>.</summary>
+    public string PublicPathOf(string file) => IsLecture(file) || IsGuide(file)
+        ? GetRelativePath(WorkbookRoot, file)
+        : Policy.AuthorPrefix + GetRelativePath(Root, file);
 
     /// <summary>The folder in which a public path begins, and the rest of that path.</summary>
-    public (string Folder, string File) Locate(string path)
-    {
-        const string prefix = $"{InstructorFolder}/";
-        var isInstructorFile = !IsWorkbook && path.StartsWith(prefix, StringComparison.Ordinal);
-        return isInstructorFile ? (Root, path[prefix.Length..]) : (WorkbookRoot, path);
-    }
+    public (string Folder, string File) Locate(string path) =>
+        path.StartsWith(Policy.AuthorPrefix, StringComparison.Ordinal)
+            ? (Root, path[Policy.AuthorPrefix.Length..])
+            : (WorkbookRoot, path);
 
-    /// <summary>
-    /// Whether a public path may be an author's private work. In a clone, only the library, its
-    /// data, its tests and the READMEs that introduce the workbook are known to be public.
-    /// </summary>
-    public static bool IsAuthorFile(string path) =>
-        path is not ("README.md" or "notebooks/README.md" or "notebooks/README.zh-CN.md")
-        && path.Split('/') is not ["lib" or "data" or "tests", _, ..];
+    /// <summary>Whether a page or another file has come with the workbook.</summary>
+    public bool IsOurs(string file) => Policy.WorkbookFiles.Contains(PublicPathOf(file));
+
+    /// <summary>Whether a page lies among the course's own files, so that its author can edit it.</summary>
+    public bool Holds(string page) => Locate(PublicPathOf(page)).Folder == Root;
 
     public string FullPathOf(string path)
     {
@@ -191,8 +180,8 @@ internal sealed record Course(string Root, string WorkbookRoot)
     /// </summary>
     public bool IsFromWorkbook(string file)
     {
-        if (IsWorkbook || IsLecture(file)) return true;
-        if (!NotebookFile.IsNotebook(file) || !File.Exists(Path.Combine(Lectures, LabelOf(file)))) return false;
+        if (IsOurs(file)) return true;
+        if (!NotebookFile.IsNotebook(file) || !IsOurs(Path.Combine(Lectures, LabelOf(file)))) return false;
         try
         {
             return NotebookFile.Read(file).Cells
@@ -205,6 +194,6 @@ internal sealed record Course(string Root, string WorkbookRoot)
         }
     }
 
-    /// <summary>Whether a file lies among the workbook's own lectures.</summary>
-    public bool IsLecture(string file) => Path.GetDirectoryName(file) == Lectures;
+    /// <summary>Whether a file lies in the folder of the workbook's lectures.</summary>
+    private bool IsLecture(string file) => Path.GetDirectoryName(file) == Lectures;
 }

@@ -57,7 +57,6 @@ internal sealed class CourseArgument(bool acceptsFile)
         var options = new RenderOptions
         {
             Root = root,
-            SinglePage = singlePage,
             ReportSetAside = RenderScreen.PrintLine,
         };
         if (root == cloneRoot) return options;

@@ -86,9 +86,9 @@ internal static class NewCommand
         description: Distributed systems that you can run and break.
         # language: en
         # address: https://example.org/course/
-        # solutions: false
+        # solutions: true
 
-        # Cells can read these files in the page, and so can everybody else.
+        # Cells can read and load these files in the page, and so can everybody else.
         # files: [data/*.txt]
 
         # A page is a file of yours, or one of the workbook's lectures by its name.

@@ -11,8 +11,6 @@ internal static class RenderCommand
     private const string OldSiteKept = "The old site is unchanged, so it still has what you have withdrawn since. "
         + "`workbook serve` shows the pages that failed.";
 
-    private const string OldPageKept = "The old page is unchanged; render without --strict to see the new one.";
-
     private const string ExamplesReady = "The first page and its examples are ready: reload, and they are live.";
 
     private const int MaxJobs = 256;
@@ -26,17 +24,17 @@ internal static class RenderCommand
     };
     private static readonly Option<string[]> Only = new("--only")
     {
-        Description = "Update only this page of the course, and keep the others. You can repeat this option.",
+        Description = "Run only this page and those that have changed. You can repeat this option.",
         HelpName = "NAME",
     };
     private static readonly Option<bool> NoCache = new("--no-cache")
     {
-        Description = "Run every notebook again, even if it has not changed.",
+        Description = "Run our lectures again, even if they have not changed.",
     };
 
     private static readonly Option<bool> Strict = new("--strict")
     {
-        Description = "Treat warnings as failures, and require a course to list its pages. Use it before publishing.",
+        Description = "Treat warnings as failures. Use it before publishing.",
     };
 
     private static readonly Option<string?> Url = new("--url")
@@ -80,11 +78,10 @@ internal static class RenderCommand
                 PlotsReady = page => RenderScreen.PrintLine($"The five examples have their plots: open {page}"),
                 ExamplesReady = () => RenderScreen.PrintLine(ExamplesReady),
             };
-            var isSinglePage = options.SinglePage is not null;
-            var renderer = new SiteRenderer(isSinglePage ? options : options with { Reader = reader });
+            var renderer = new SiteRenderer(options with { Reader = reader });
             var result = await RenderScreen.ShowAsync(
                 progress => renderer.RenderAsync(progress, cancellationToken));
-            PrintResult(result, isSinglePage);
+            PrintResult(result);
             return result.Failed == 0 ? 0 : ExitCodes.Failed;
         }
         catch (Exception error) when (error is CommandException or EngineException)
@@ -105,14 +102,14 @@ internal static class RenderCommand
         }
     }
 
-    private static void PrintResult(RenderResult result, bool isSinglePage)
+    private static void PrintResult(RenderResult result)
     {
         foreach (var file in result.PublishedFiles) Console.WriteLine(RenderScreen.Sanitize($"Also published: {file}"));
         foreach (var note in result.Notes) Console.WriteLine(RenderScreen.Sanitize(note));
         foreach (var warning in result.Warnings) Console.Error.WriteLine(RenderScreen.Sanitize($"Warning: {warning}"));
         foreach (var failure in result.Failures) Console.Error.WriteLine(RenderScreen.Sanitize(failure));
 
-        if (result.KeptOldSite) Console.WriteLine(isSinglePage ? OldPageKept : OldSiteKept);
+        if (result.KeptOldSite) Console.WriteLine(OldSiteKept);
         else Console.WriteLine(result.StartPage);
         Console.WriteLine(result.Summary);
     }
@@ -121,13 +118,9 @@ internal static class RenderCommand
     {
         var options = Course.Read(arguments);
         var only = arguments.GetValue(Only) ?? [];
-        if (options.SinglePage is not null && only.Length > 0)
-            throw new CommandException("--only chooses among a course's pages; leave it out when you name a file.");
-
         return options with
         {
-            // The author of a single page wants to see a failed cell, and has no server to show it.
-            KeepsOldSiteOnFailure = options.SinglePage is null || arguments.GetValue(Strict),
+            KeepsOldSiteOnFailure = true,
             IsStrict = arguments.GetValue(Strict),
             Output = arguments.GetValue(Output),
             Address = arguments.GetValue(Url) is { } url ? SiteAddress.Parse(url) : SiteAddress.Unknown,

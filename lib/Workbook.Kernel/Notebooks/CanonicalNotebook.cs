@@ -50,7 +50,7 @@ internal static class CanonicalNotebook
             ["cell_type"] = cell.Kind.ToString().ToLowerInvariant(),
             ["id"] = cell.Id,
             ["metadata"] = CreateCellMetadata(cell, original?["metadata"] as JsonObject),
-            ["source"] = new JsonArray([.. SplitLines(cell.Source).Select(line => JsonValue.Create(line))]),
+            ["source"] = ToLines(cell.Source),
         };
         if (original?["attachments"] is { } attachments) node["attachments"] = attachments.DeepClone();
         if (cell.Kind == CellKind.Code)
@@ -61,6 +61,10 @@ internal static class CanonicalNotebook
 
         return node;
     }
+
+    /// <summary>A cell's text as nbformat holds it.</summary>
+    internal static JsonArray ToLines(string source) =>
+        new([.. SplitLines(source).Select(line => JsonValue.Create(line))]);
 
     private static JsonObject CreateNotebookMetadata() => new()
     {

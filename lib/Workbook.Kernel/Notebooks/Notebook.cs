@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Workbook.Kernel.Notebooks;
 
 /// <summary>A notebook as git stores it: cells without outputs.</summary>
@@ -45,7 +47,7 @@ public enum CellKind
 /// <param name="Source">Its text, lines ended by <c>\n</c>.</param>
 /// <param name="Tags">nbformat's <c>metadata.tags</c>, such as <c>solution</c>, <c>exercise</c>,
 /// <c>ecosystem</c>.</param>
-public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList<string> Tags)
+public sealed partial record Cell(string Id, CellKind Kind, string Source, IReadOnlyList<string> Tags)
 {
     /// <summary>
     /// Our own <c>metadata.workbook.numbers</c>: for each choice of a prediction, the number under
@@ -64,6 +66,18 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
 
     /// <summary>Whether the author collapsed the output, and no tag asks for that.</summary>
     public bool IsOutputHidden { get; init; }
+
+    /// <summary>Whether its slide type says that it is only for the speaker.</summary>
+    internal bool IsSpeakerNote { get; init; }
+
+    /// <summary>Whether nbgrader has marked it as an answer.</summary>
+    internal bool IsGradedAnswer { get; init; }
+
+    /// <summary>Whether the whole cell is a solution, by its tag or its first line.</summary>
+    internal bool IsSolution => HasTag(CellTag.Solution, "solutions") || SolutionLineRegex().IsMatch(Source);
+
+    /// <summary>Whether it is a code cell, and not an empty one.</summary>
+    internal bool IsFilledCode => Kind == CellKind.Code && !string.IsNullOrWhiteSpace(Source);
 
     /// <summary>The id of the cell that a render has copied to make this one; or null.</summary>
     internal string? CopyOf { get; init; }
@@ -103,5 +117,9 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
 
     internal Cell WithoutTag(string tag) => this with { Tags = [.. Tags.Where(other => NormalizeTag(other) != tag)] };
 
-    private static string NormalizeTag(string tag) => tag.Replace('_', '-');
+    private static string NormalizeTag(string tag) => tag.Trim().Replace('_', '-').ToLowerInvariant();
+
+    /// <summary>A first line <c>// solution</c>, perhaps after <c>#!</c> lines.</summary>
+    [GeneratedRegex(@"\A(\s|#!.*\n)*//\s*solution\b", RegexOptions.IgnoreCase)]
+    private static partial Regex SolutionLineRegex();
 }

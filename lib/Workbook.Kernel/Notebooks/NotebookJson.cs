@@ -190,12 +190,14 @@ internal static partial class NotebookJson
             ChoiceNumbers = ReadChoiceNumbers(metadata),
             Language = kind == CellKind.Code ? CellLanguage.Of(source, language) : null,
             Attachments = node["attachments"] is JsonObject attachments ? ReadPictures(attachments) : null,
-            IsSourceHidden = IsSet("source_hidden") && !cell.IsCodeFolded,
-            IsOutputHidden = IsSet("outputs_hidden") && !cell.HasTag(CellTag.FoldingOutput),
+            IsSourceHidden = IsSet("jupyter", "source_hidden") && !cell.IsCodeFolded,
+            IsOutputHidden = IsSet("jupyter", "outputs_hidden") && !cell.HasTag(CellTag.FoldingOutput),
+            IsSpeakerNote = AsString(GetMember(GetMember(metadata, "slideshow"), "slide_type")) == "notes",
+            IsGradedAnswer = IsSet("nbgrader", "solution"),
         };
 
-        bool IsSet(string name) =>
-            GetMember(GetMember(metadata, "jupyter"), name)?.GetValueKind() == JsonValueKind.True;
+        bool IsSet(string owner, string name) =>
+            GetMember(GetMember(metadata, owner), name)?.GetValueKind() == JsonValueKind.True;
     }
 
     private static IReadOnlyList<int>? ReadChoiceNumbers(JsonNode? metadata)

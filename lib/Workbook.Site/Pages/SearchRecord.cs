@@ -19,9 +19,14 @@ internal sealed class SearchRecords(string page, string title)
     private string _section = "";
     private string _id = "";
 
+    /// <summary>Whether the page has reached a solution, which a search must not give away.</summary>
+    public bool IsInSolution { get; set; }
+
     /// <summary>A new section begins.</summary>
     public void BeginSection(string section, string id)
     {
+        if (IsInSolution) return;
+
         EndSection();
         _section = section;
         _id = id;
@@ -30,12 +35,15 @@ internal sealed class SearchRecords(string page, string title)
     /// <summary>Text of the section.</summary>
     public void AddText(string text)
     {
-        if (!string.IsNullOrWhiteSpace(text)) _paragraphs.Add(text.Trim());
+        if (!IsInSolution && !string.IsNullOrWhiteSpace(text)) _paragraphs.Add(text.Trim());
     }
 
     /// <summary>A piece of code in the section.</summary>
-    public void AddCode(string code, string id) =>
+    public void AddCode(string code, string id)
+    {
+        if (IsInSolution || SolutionMarks.FindLine(code) is not null) return;
         _records.Add(new SearchRecord(page, title, _section, id, Text: "", code.Trim()));
+    }
 
     /// <summary>All records so far.</summary>
     public IReadOnlyList<SearchRecord> ToArray()

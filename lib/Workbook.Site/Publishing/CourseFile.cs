@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Workbook.Kernel.Notebooks;
-using Workbook.Site.Pages;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -52,14 +51,13 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
             Language = getSetting("language") is { } language ? ReadLanguage(language) : course.Cover.Language,
         };
         var url = getSetting("address") is { } address ? ReadAddress(address) : null;
-        var hasSolutions = true;
-        if (getSetting("solutions") is { } solutions) hasSolutions = ReadBoolean(solutions);
+        bool? solutions = getSetting("solutions") is { } setting ? ReadBoolean(setting) : null;
 
         return course with
         {
             Cover = cover,
             Address = url,
-            HasSolutions = hasSolutions,
+            Policy = course.Policy with { Solutions = solutions },
             FilePatterns = ReadFilePatterns(getSetting("files")),
         };
     }
@@ -165,8 +163,6 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
         if (CourseFolder.IsPrivate(course, file))
             throw CreateError(node, $"{course.LabelOf(file)} is hidden, a backup or a link, so it is never published.");
         if (CourseFolder.DescribeNameClash(course, _pages, file) is { } clash) throw CreateError(node, clash);
-        if (CoursePage.Reserved.TryGetValue(course.NameOf(file), out var reservedPage))
-            throw CreateError(node, $"{course.LabelOf(file)} would take the place of {reservedPage}; rename the file.");
 
         var needs = ReadList(needsNode).Select(ResolveFile).Select(course.NameOf);
         var page = new ListedPage(course.NameOf(file), file, [.. needs]);

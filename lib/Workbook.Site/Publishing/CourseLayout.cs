@@ -24,8 +24,7 @@ internal sealed record CourseLayout(
         {
             var texts = FirstPageTexts!;
             var course = texts.Course;
-            var isPlainList = !course.Cover.IsOurCourse
-                && !Site.Lectures.Any(card => texts.Pictures.ContainsKey(card.Name));
+            var isPlainList = !Site.Lectures.Any(card => texts.Pictures.ContainsKey(card.Name));
             var parts = isPlainList ? course.Parts.SelectMany(course.SplitByFolder) : course.Parts;
             var map = CourseMap.Of(Site.Lectures, parts);
             var firstPage = FirstPage.Of(map, Text, [.. facts], course.Lectures) with

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Runs the requested notebooks that have changed. Of the other notebooks, includes those that
+/// Runs the requested notebooks that the cache lacks. Of the other notebooks, includes those that
 /// already have a page.
 /// </summary>
 internal sealed class CourseRun
@@ -16,11 +15,11 @@ internal sealed class CourseRun
     private readonly NotebookText[] _texts;
     private readonly string[] _requestedFiles;
 
-    private CourseRun(LectureSource source, Course course, string[] requestedFiles)
+    private CourseRun(LectureSource source, Course course, NotebookText[] texts, string[] requestedFiles)
     {
         _source = source;
         _course = course;
-        _texts = [.. course.Pages.Select(page => new NotebookText(page.File, course))];
+        _texts = texts;
         _requestedFiles = requestedFiles;
     }
 
@@ -34,16 +33,18 @@ internal sealed class CourseRun
     /// <param name="source">Gets each notebook's run.</param>
     /// <param name="folder">The site's folder.</param>
     /// <param name="course">The course.</param>
+    /// <param name="texts">The texts of its pages, in reading order.</param>
     /// <param name="requestedFiles">The files of the requested notebooks.</param>
     /// <param name="cancellationToken">Ends the search.</param>
     public static async Task<CourseRun> BeginAsync(
         LectureSource source,
         SiteFolder folder,
         Course course,
+        NotebookText[] texts,
         string[] requestedFiles,
         CancellationToken cancellationToken)
     {
-        var run = new CourseRun(source, course, requestedFiles);
+        var run = new CourseRun(source, course, texts, requestedFiles);
         await Parallel.ForEachAsync(run._texts, cancellationToken, (text, _) =>
         {
             var lecture = source.FindCached(text);
@@ -71,7 +72,8 @@ internal sealed class CourseRun
     /// <summary>
     /// Runs the notebooks, and returns all lectures. An early site gets them in its own order.
     /// Otherwise the longest start first, so that all workers end at about the same time; an
-    /// unknown one counts as long.
+    /// unknown one counts as long. But an author's notebook may write the data of a later one, so
+    /// one worker runs all of those, in reading order.
     /// </summary>
     public async Task<IReadOnlyList<RenderedLecture>> RunAsync(
         RenderOptions options,
@@ -91,25 +93,16 @@ internal sealed class CourseRun
             MaxDegreeOfParallelism = Math.Max(1, options.Jobs),
             CancellationToken = cancellationToken,
         };
-        var queue = OrderByDemand(files, options.Reader);
-        await Parallel.ForEachAsync(queue, parallelOptions, async (file, token) =>
+        var authorFiles = _texts.Where(text => text.HasAuthorCode).Select(text => text.File).Intersect(files).ToArray();
+        var jobs = files.Select(file => authorFiles.Contains(file) ? authorFiles : [file]).Distinct();
+        await Parallel.ForEachAsync(OrderByDemand([.. jobs], options.Reader), parallelOptions, async (job, token) =>
         {
-            if (!_lecturesByFile.TryGetValue(file, out var lecture))
+            foreach (var file in job)
             {
-                lecture = await RunFileAsync(file, token);
-                _lecturesByFile[file] = lecture;
+                if (!_lecturesByFile.ContainsKey(file)) _lecturesByFile[file] = await RunFileAsync(file, token);
+                if (earlySite is not null) await earlySite.AddAsync(_lecturesByFile[file], token);
             }
-
-            if (earlySite is not null) await earlySite.AddAsync(lecture, token);
         });
-
-        // One notebook may have written the data of another. This pass goes in reading order, so a
-        // change reaches the end of a chain of such notebooks.
-        foreach (var text in _texts.Where(IsStale))
-        {
-            reporter.ReportRestart();
-            _lecturesByFile[text.File] = await RunFileAsync(text.File, cancellationToken);
-        }
 
         return [.. _texts.Select(text => _lecturesByFile.GetValueOrDefault(text.File)).OfType<RenderedLecture>()];
 
@@ -128,37 +121,19 @@ internal sealed class CourseRun
     }
 
     /// <summary>
-    /// Yields the files in order, but a notebook that the reader waits for jumps the queue. The
+    /// Yields the jobs in order, but a notebook that the reader waits for jumps the queue. The
     /// sequence is lazy, so this is decided each time that a worker becomes free.
     /// </summary>
-    private IEnumerable<string> OrderByDemand(List<string> files, WaitingReader? reader)
+    private IEnumerable<string[]> OrderByDemand(List<string[]> jobs, WaitingReader? reader)
     {
-        while (files.Count > 0)
+        while (jobs.Count > 0)
         {
             var requestedName = reader?.GetRequestedName?.Invoke();
-            var next = files.Find(file => NameOf(file) == requestedName) ?? files[0];
-            files.Remove(next);
+            var next = jobs.Find(job => job.Select(NameOf).Contains(requestedName)) ?? jobs[0];
+            jobs.Remove(next);
             yield return next;
         }
     }
-
-    /// <summary>Whether another notebook's cells may have changed this one's data.</summary>
-    private bool IsStale(NotebookText text)
-    {
-        if (!_requestedFiles.Contains(text.File) || !_texts.Any(HasRun)) return false;
-        if (!_source.HasNewInputs(text, _lecturesByFile[text.File])) return false;
-        if (!HasRun(text)) return true;
-
-        // The change may be its own, and a cell such as File.Copy can't run twice. A run with a
-        // key has changed no data.
-        var files = new NamedFiles(text.Read());
-        var earlierRuns = _texts.TakeWhile(other => other != text)
-            .Where(other => HasRun(other) && _lecturesByFile[other.File].CacheKey is null);
-        return earlierRuns.Any(other => files.MayShareFilesWith(new NamedFiles(other.Read())));
-    }
-
-    private bool HasRun(NotebookText text) =>
-        _lecturesByFile.GetValueOrDefault(text.File) is { FromCache: false, RunKey: not null };
 
     private string NameOf(string file) => _texts.First(text => text.File == file).Name;
 }

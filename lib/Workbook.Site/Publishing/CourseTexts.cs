@@ -26,10 +26,9 @@ internal sealed record CourseTexts(
         + TextHash.Of(string.Concat(Pictures));
 
     /// <summary>One of the first page's lists, without the links that would lead nowhere.</summary>
-    /// <remarks>These lists are about our course, so an instructor's course has none.</remarks>
     public IReadOnlyList<CourseLink> GetLinks(string heading, IEnumerable<LectureCard> lectures)
     {
-        if (!Course.Cover.IsOurCourse) return [];
+        if (!Course.Policy.FirstPageLists.Contains(heading)) return [];
 
         var workbookLectures = lectures.Where(card => !IsInstructorsPage(Course, card.Name));
         return CourseLink.Of(FirstPageText, heading, workbookLectures, Course, CanPublish);
@@ -80,7 +79,7 @@ internal sealed record CourseTexts(
     private static Glossary ReadGlossary(Course course)
     {
         var glossary = Glossary.Of(ReadText(course.WorkbookRoot, Glossary.File));
-        return course.IsWorkbook ? glossary : glossary.WithoutLectureSources();
+        return course.LeftOut.Any(course.IsOurs) ? glossary.WithoutLectureSources() : glossary;
     }
 
     private static CourseText ReadText(string root, string file)

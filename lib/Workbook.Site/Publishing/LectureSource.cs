@@ -1,7 +1,4 @@
-using System.Text;
 using System.Text.Json;
-using Workbook.Cells;
-using Workbook.Downloads;
 using Workbook.Kernel.Notebooks;
 using Workbook.Kernel.Running;
 using Workbook.Site.Pages;
@@ -9,46 +6,39 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Gets each notebook's run: from the cache when nothing has changed, otherwise by running it.
+/// Gets each notebook's run. Our lectures come from the cache when nothing has changed. An author's
+/// notebook runs, unless this render spares it and its code is the same as in its last run.
 /// </summary>
 internal sealed class LectureSource(RenderOptions options, Course course, ContentCache cache, RunNotebook runNotebook)
 {
     private const string CardsKind = "cards";
-    private const string RunsKind = "runs";
     private const string FactsKind = "facts";
 
-    /// <summary>
-    /// The cache for runs that used a small sample because a dataset could not be downloaded. A
-    /// render that retries failed downloads ignores it.
-    /// </summary>
-    private const string SampleRunsKind = "runs-on-samples";
-
     private readonly NotebookKeys _keys = new(course);
+    private readonly RunCache _runs = new(cache, acceptsSamples: !options.RetriesFailures);
+    private readonly CellRunner _runner = new(course, options.Limits, runNotebook);
 
-    /// <summary>
-    /// The cache for runs with skipped cells. It lasts one day, because the missing package may be
-    /// available tomorrow.
-    /// </summary>
-    private static string TodaysRunsKind => $"{RunsKind}-{DateTime.UtcNow:yyyy-MM-dd}";
+    /// <summary>The author's notebooks that may keep their last run.</summary>
+    public IReadOnlyCollection<string> SparedFiles { get; init; } = [];
 
     /// <summary>An unchanged notebook from the cache; null when any of its text is new.</summary>
     public RenderedLecture? FindCached(NotebookText text)
     {
         try
         {
-            var runKey = _keys.ComputeKey(text);
-            if (FindRun(runKey) is not { } run) return null;
+            if (FindRun(text, _keys.ComputeKey(text)) is not { } run) return null;
 
-            var pageKey = KeyOfPage(text, run.Kind, runKey);
+            var pageKey = KeyOfPage(text, run.Id);
             if (cache.Read(FactsKind, pageKey) is not { } factsJson) return null;
             if (cache.Read(CardsKind, pageKey) is not { } cardJson) return null;
 
             var storedFacts = JsonSerializer.Deserialize(factsJson, CacheJson.Default.LectureFacts)!;
             var card = JsonSerializer.Deserialize(cardJson, CacheJson.Default.LectureCard)!;
-            return new RenderedLecture(
-                text.File, card, pageKey, () => (text.Read(), run.Read()), Failures: [], FromCache: true, TimeSpan.Zero)
+            return RenderedLecture.WithoutRun(text, card) with
             {
-                RunKey = runKey,
+                CacheKey = pageKey,
+                ReadContent = () => (text.Read(), run.Read()),
+                FromCache = true,
                 Facts = storedFacts.Facts,
                 RunWarnings = storedFacts.RunWarnings ?? [],
             };
@@ -68,84 +58,60 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         var card = LectureReader.CreatePlaceholderCard(text.Name);
         try
         {
-            card = CardOf(text);
+            card = CellRunner.CreateCard(text);
         }
         catch (NotebookException)
         {
             // Its run reports the reason. Until then, only its name is known.
         }
 
-        return RenderedLecture.WithoutRun(text.File, card);
+        return RenderedLecture.WithoutRun(text, card);
     }
 
     /// <summary>Runs a notebook, unless its run is cached. Failures are in the result.</summary>
     public async Task<RenderedLecture> RunAsync(
         NotebookText text, IProgress<CellProgress>? progress, CancellationToken cancellationToken)
     {
-        var file = text.File;
-        var paths = new PrivatePaths(options.Root);
         try
         {
-            if (CoursePage.Reserved.TryGetValue(text.Name, out var reservedPage))
-                throw new NotebookException(
-                    $"{text.Label} would take the place of {reservedPage}; give the notebook another name.");
-
-            var runKey = _keys.ComputeKey(text);
+            var key = _keys.ComputeKey(text);
             var notebook = text.Read();
-            var card = CardOf(text);
-            var cachedRun = FindRun(runKey)?.Read();
-            var result = cachedRun ?? await RunCellsAsync(notebook, paths, progress, cancellationToken);
-            card = LectureReader.WithRun(card, result);
-            var facts = CourseFact.Of(notebook, result);
-            var failures = DescribeFailures(text, result);
-            var missingData = FindMissingData(text, result);
-            var lecture = new RenderedLecture(
-                file,
-                card,
-                CacheKey: null,
-                ReadContent: () => (notebook, result),
-                failures,
-                FromCache: cachedRun is not null,
-                result.Elapsed)
+            var card = CellRunner.CreateCard(text);
+            var cachedRun = FindRun(text, key);
+            var run = cachedRun?.Read() ?? await RunCellsAsync(text, progress, cancellationToken);
+            var lecture = RenderedLecture.WithoutRun(text, LectureReader.WithRun(card, run)) with
             {
-                RunKey = runKey,
-                Facts = facts,
-                RunWarnings = [.. missingData, .. FindSkippedCells(text, result).Take(1)],
+                ReadContent = () => (notebook, run),
+                Failures = CellRunner.DescribeFailures(text, run),
+                FromCache = cachedRun is not null,
+                Elapsed = run.Elapsed,
+                Facts = CourseFact.Of(notebook, run),
+                RunWarnings = CellRunner.DescribeWarnings(text, run),
             };
-            if (failures.Count > 0 || !runKey.IsComplete) return lecture;
-            // If a file changed during the run, nobody knows which version the cells have read.
-            if (HasNewInputs(text, lecture)) return lecture;
+            if (lecture.Failures.Count > 0) return lecture;
+            if ((cachedRun?.Id ?? SaveRun(text, key, run)) is not { } runId) return lecture;
 
-            var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? TodaysRunsKind : RunsKind;
-            if (missingData.Count > 0) kind = SampleRunsKind;
-            if (cachedRun is null)
-                cache.Write(kind, runKey.Hash, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
-            // The dataset may be there next time, so this page gets no key, and is not cached.
-            if (kind == SampleRunsKind) return lecture;
-
-            var pageKey = KeyOfPage(text, kind, runKey);
-            var storedFacts = new LectureFacts(facts, Mentions: [], lecture.RunWarnings);
+            var pageKey = KeyOfPage(text, runId);
+            var storedFacts = new LectureFacts(lecture.Facts, Mentions: [], lecture.RunWarnings);
             cache.Write(FactsKind, pageKey, JsonSerializer.Serialize(storedFacts, CacheJson.Default.LectureFacts));
-            cache.Write(CardsKind, pageKey, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
-            return lecture with { CacheKey = pageKey };
+            cache.Write(CardsKind, pageKey, JsonSerializer.Serialize(lecture.Card, CacheJson.Default.LectureCard));
+
+            // Keeping the page of each fresh run would only fill the cache.
+            var willRunAgain = (text.HasAuthorCode && cachedRun is null) || CellRunner.FindMissingData(text, run).Any();
+            return willRunAgain ? lecture : lecture with { CacheKey = pageKey };
         }
         catch (Exception error) when (error is NotebookException
             or InvalidOperationException
             or IOException
             or UnauthorizedAccessException)
         {
-            var card = LectureReader.CreatePlaceholderCard(text.Name);
-            return RenderedLecture.WithoutRun(file, card) with
+            return RenderedLecture.WithoutRun(text, LectureReader.CreatePlaceholderCard(text.Name)) with
             {
-                Failures = [paths.Hide(error.Message)],
+                Failures = [new PrivatePaths(course.Root).Hide(error.Message)],
                 IsUnreadable = error is NotebookException,
             };
         }
     }
-
-    /// <summary>Whether a notebook's data has changed since its run began.</summary>
-    public bool HasNewInputs(NotebookText text, RenderedLecture lecture) =>
-        lecture.RunKey is { } oldKey && oldKey != _keys.ComputeKey(text);
 
     /// <summary>
     /// A notebook that this render was not asked for, with the page it has on the published site;
@@ -153,96 +119,40 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     /// </summary>
     public RenderedLecture? FindPublished(NotebookText text, SiteFolder folder)
     {
-        var file = text.File;
         if (!folder.IsPublished || !File.Exists(Path.Combine(folder.Path, text.Name + ".html"))) return null;
-        var card = CreatePending(text).Card;
-        var facts = new PublishedFacts(course).Read(folder.Path, card.Name) ?? new([], []);
-        return RenderedLecture.WithoutRun(file, card) with
-        {
-            FromCache = true,
-            KeepsPage = true,
-            Facts = facts.Facts,
-            Mentions = facts.Mentions,
-            RunWarnings = facts.RunWarnings ?? [],
-        };
+
+        var lecture = CreatePending(text) with { FromCache = true, KeepsPage = true };
+        // A server keeps the page of a half-saved file, but that page was not made from this text.
+        if (new PublishedFacts(course).Read(folder.Path, text) is not { } facts)
+            return lecture with { SourceHash = "" };
+        return lecture with { Facts = facts.Facts, Mentions = facts.Mentions, RunWarnings = facts.RunWarnings ?? [] };
     }
 
     private async Task<NotebookRun> RunCellsAsync(
-        Notebook notebook, PrivatePaths paths, IProgress<CellProgress>? progress, CancellationToken cancellationToken)
+        NotebookText text, IProgress<CellProgress>? progress, CancellationToken cancellationToken)
     {
-        var withCopies = KeyLineRuns.AddCopies(notebook);
-        var limits = options.Limits with { WithPlainText = true };
-        var run = paths.Hide(await runNotebook(withCopies, limits, progress, cancellationToken));
+        if (text.HasAuthorCode) _runs.ForgetLast(text.File);
+        var run = await _runner.RunAsync(text.Read(), progress, cancellationToken);
         _keys.Refresh();
-        return new Recordings(course.WorkbookRoot).FillIn(notebook, KeyLineRuns.MergeCopies(withCopies, run));
+        return run;
     }
 
-    private (string Kind, Func<NotebookRun> Read)? FindRun(RunKey runKey)
+    private CachedRun? FindRun(NotebookText text, string key)
     {
-        if (!runKey.IsComplete) return null;
+        if (!text.HasAuthorCode) return _runs.Find(key);
+        return SparedFiles.Contains(text.File) ? _runs.FindLast(text.File, key) : null;
+    }
 
-        List<string> kinds = [RunsKind, TodaysRunsKind];
-        if (!options.RetriesFailures) kinds.Add(SampleRunsKind);
-
-        foreach (var kind in kinds)
-        {
-            if (cache.Find(kind, runKey.Hash) is { } readJson)
-                return (kind, () => JsonSerializer.Deserialize(readJson(), CacheJson.Default.NotebookRun)!);
-        }
-
-        return null;
+    /// <summary>Returns the run's id; null if the run can't be kept.</summary>
+    private string? SaveRun(NotebookText text, string key, NotebookRun run)
+    {
+        // If a file changed during the run, nobody knows which version the cells have read.
+        if (key != _keys.ComputeKey(text)) return null;
+        if (text.HasAuthorCode) return _runs.SaveLast(text.File, key, run);
+        return _runs.Save(key, run, usedSamples: CellRunner.FindMissingData(text, run).Any());
     }
 
     /// <summary>A page also depends on the prose, and lasts no longer than its run.</summary>
-    private static string KeyOfPage(NotebookText text, string kindOfRun, RunKey keyOfRun) =>
-        TextHash.Of($"{kindOfRun} {keyOfRun.Hash} {Encoding.UTF8.GetString(text.Bytes)}");
-
-    /// <summary>A notebook's card, as far as its text determines it.</summary>
-    private static LectureCard CardOf(NotebookText text)
-    {
-        try
-        {
-            var notebook = text.Read();
-            return LectureReader.CreateCard(notebook, new NotebookRun([], TimeSpan.Zero)) with
-            {
-                Name = text.Name,
-                IsMarkdown = text.IsMarkdown,
-                MarkupWarning = ForeignMarkup.DescribeProblems(notebook, text.Label),
-            };
-        }
-        catch (ArgumentException error)
-        {
-            // Markdig refuses a text that is nested too deeply.
-            throw new NotebookException($"{text.Label} can't be read: {error.Message}", error);
-        }
-    }
-
-    /// <summary>
-    /// One sentence per failed cell. Only code cells are counted, as in stack traces and
-    /// <c>workbook run</c>.
-    /// </summary>
-    private static List<string> DescribeFailures(NotebookText text, NotebookRun run) =>
-        [.. run.Cells.Index().Where(cell => cell.Item.Outcome == CellOutcome.Failed)
-            .Select(cell => $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)}")];
-
-    private static List<string> FindMissingData(NotebookText text, NotebookRun run) =>
-    [
-        .. from cell in run.Cells.Index()
-           from output in cell.Item.Outputs.OfType<StreamOutput>()
-           from line in output.Text.Split('\n')
-           where line.Contains(NpmFile.SampleNotice, StringComparison.Ordinal)
-           select $"{text.Label}, cell {cell.Index + 1}: {line.Trim()}",
-    ];
-
-    private static IEnumerable<string> FindSkippedCells(NotebookText text, NotebookRun run) =>
-        from cell in run.Cells.Index()
-        where cell.Item is { Outcome: CellOutcome.Skipped, RecordedOn: null }
-        select $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)} Try again with --no-cache.";
-
-    private static string DescribeReason(CellRun cell)
-    {
-        if (cell.Reason is { Length: > 0 } reason) return reason;
-        var error = cell.Outputs.OfType<ErrorOutput>().FirstOrDefault();
-        return error is null ? "It failed." : $"{error.Name}: {error.Message.Split('\n')[0]}";
-    }
+    private string KeyOfPage(NotebookText text, string runId) =>
+        TextHash.Of($"{runId} {text.Hash} {text.WithheldSolutions} {course.Policy.Solutions}");
 }

@@ -6,7 +6,7 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// Removes the parts of an instructor's notebook that its page doesn't show: saved outputs, HTML
+/// Removes the parts of a notebook that its page doesn't show: private cells, saved outputs, HTML
 /// comments, and the metadata in which tools keep paths, names and results.
 /// </summary>
 internal static class NotebookDownload
@@ -18,33 +18,41 @@ internal static class NotebookDownload
         "tags", "jupyter", "editable", "deletable", "slideshow", "nbgrader", "workbook",
     ];
 
+    /// <param name="file">The notebook's file.</param>
+    /// <param name="bytes">Its JSON.</param>
+    /// <param name="publicCells">What may be published of each of its cells.</param>
     /// <exception cref="NotebookException">The bytes hold no notebook.</exception>
-    public static byte[] Clean(string file, byte[] bytes)
+    public static byte[] Create(string file, byte[] bytes, IReadOnlyList<Cell> publicCells)
     {
         var root = NotebookJson.Parse(file, NotebookFile.Decode(file, bytes));
-        foreach (var (index, cell) in NotebookJson.ReadCells(file, root).Index())
+        var nodes = root["cells"]!.AsArray();
+        foreach (var (index, cell) in publicCells.Index().Reverse())
         {
-            var node = root["cells"]![index]!.AsObject();
-            RemoveMembers(node["metadata"], key => !KeptMetadata.Contains(key));
-            node.Remove("outputs");
-            if (cell.Kind == CellKind.Markdown) RemoveComments(node, cell.Source);
-            if (cell.Kind != CellKind.Code) continue;
-
-            node["outputs"] = new JsonArray();
-            node["execution_count"] = null;
+            if (cell.Source.Length == 0) nodes.RemoveAt(index);
+            else Clean(nodes[index]!.AsObject(), cell);
         }
 
         RemoveMembers(root["metadata"], key => !KeptMetadata.Contains(key));
         return Encoding.UTF8.GetBytes(NotebookJson.ReadOrExplain(file, () => CanonicalNotebook.Serialize(root)));
     }
 
-    private static void RemoveComments(JsonObject cell, string source)
+    private static void Clean(JsonObject node, Cell cell)
     {
-        var text = HtmlComments.Remove(source);
-        if (text != source) cell["source"] = text;
+        RemoveMembers(node["metadata"], key => !KeptMetadata.Contains(key));
+        node.Remove("outputs");
+        if (cell.Kind == CellKind.Code)
+        {
+            node["outputs"] = new JsonArray();
+            node["execution_count"] = null;
+            return;
+        }
+
+        var text = cell.Kind == CellKind.Markdown ? HtmlComments.Remove(cell.Source) : cell.Source;
+        node["cell_type"] = cell.Kind == CellKind.Markdown ? "markdown" : "raw";
+        node["source"] = CanonicalNotebook.ToLines(text);
 
         // A pasted picture goes with its last mention.
-        RemoveMembers(cell["attachments"], name => !text.Contains(name, StringComparison.Ordinal)
+        RemoveMembers(node["attachments"], name => !text.Contains(name, StringComparison.Ordinal)
             && !Uri.UnescapeDataString(text).Contains(name, StringComparison.Ordinal));
     }
 

@@ -1,8 +1,4 @@
-using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
+using System.Security.Cryptography;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
@@ -12,151 +8,96 @@ namespace Workbook.Site.Publishing;
 /// A snapshot of a page's file, taken on first use. Its key, its run, its page and its download
 /// all come from this text, even if an editor or a cell changes the file meanwhile.
 /// </summary>
-/// <param name="file">A notebook, or a Markdown file, which counts as one text cell.</param>
-/// <param name="course">The course of the page.</param>
-internal sealed partial class NotebookText(string file, Course course)
+internal sealed class NotebookText
 {
-    private readonly Lazy<byte[]> _bytes = new(() => ReadBytes(file, course));
+    private readonly Course _course;
+    private readonly Lazy<byte[]> _bytes;
+    private readonly Lazy<IReadOnlyList<Cell>> _writtenCells;
+    private readonly Lazy<PublicCells> _publicCells;
 
-    public string File => file;
+    /// <param name="file">A notebook, or a Markdown file, which counts as one text cell.</param>
+    /// <param name="course">The course of the page.</param>
+    public NotebookText(string file, Course course)
+    {
+        File = file;
+        _course = course;
+        _bytes = new(() => NotebookFile.ReadConverted(file));
+        _writtenCells = new(ReadCells);
+        _publicCells = new(() => PublicCells.Of(_writtenCells.Value, file, course));
+    }
+
+    public string File { get; }
 
     /// <inheritdoc cref="Course.NameOf"/>
-    public string Name => course.NameOf(file);
+    public string Name => _course.NameOf(File);
 
     /// <inheritdoc cref="Course.LabelOf"/>
-    public string Label => course.LabelOf(file);
+    public string Label => _course.LabelOf(File);
 
-    public bool IsMarkdown => NotebookFile.IsMarkdown(file);
+    public bool IsMarkdown => NotebookFile.IsMarkdown(File);
 
-    /// <exception cref="NotebookException">The file is missing, too large, or can't be
-    /// read.</exception>
-    public byte[] Bytes => _bytes.Value;
+    /// <summary>The hash of the file; empty if it can't be opened.</summary>
+    public string Hash => field ??= ReadOr("", () => Convert.ToHexStringLower(SHA256.HashData(_bytes.Value)));
 
-    /// <exception cref="NotebookException">The file can't be read, or holds no
-    /// notebook.</exception>
+    /// <inheritdoc cref="PublicCells.WithheldSolutions"/>
+    public int WithheldSolutions => ReadOr(0, () => _publicCells.Value.WithheldSolutions);
+
+    /// <summary>Whether it has code that isn't ours, so that nobody knows what its cells read.</summary>
+    public bool HasAuthorCode => ReadOr(false, () => _writtenCells.Value.Any(cell => cell.IsFilledCode)
+        && !_course.Policy.WorkbookFiles.HasOurCode(_course.PublicPathOf(File), _writtenCells.Value));
+
+    /// <summary>The notebook as its page has it: see <see cref="PublicCells"/>.</summary>
+    /// <exception cref="NotebookException">The file can't be read, or must not be published.</exception>
     public Notebook Read()
     {
-        var cells = ReadCells().ToArray();
-        var first = Array.FindIndex(cells, HasText);
-        if (first >= 0) cells[first] = WithoutFrontMatter(cells[first]);
-        if (IsMarkdown) cells[0] = cells[0] with { Source = MarkdownText.EnsureTitle(cells[0].Source) };
-        return new(file, cells);
+        var cells = _publicCells.Value.Cells;
+        return new(File, IsMarkdown ? [cells[0] with { Source = MarkdownText.EnsureTitle(cells[0].Source) }] : cells);
     }
 
     /// <summary>The notebook as readers get it.</summary>
-    /// <exception cref="NotebookException">The file can't be read.</exception>
-    public byte[] CreateDownload()
-    {
-        // A single page among our lectures may be a student's own notebook.
-        var isOurLecture = course.IsLecture(file) && !course.IsSinglePage;
-        return KernelSecret.RemoveFrom(isOurLecture ? Bytes : NotebookDownload.Clean(file, Bytes));
-    }
-
-    /// <summary>Whether it must stay private, because it is a draft or may be one.</summary>
-    public bool IsDraft() => ReadDraftState() != DraftState.None;
+    /// <exception cref="NotebookException">The file can't be read, or must not be published.</exception>
+    public byte[] CreateDownload() =>
+        KernelSecret.RemoveFrom(NotebookDownload.Create(File, _bytes.Value, _publicCells.Value.Cells));
 
     public DraftState ReadDraftState()
     {
         try
         {
-            return FindFrontMatter(ReadCells().FirstOrDefault(HasText))?.Draft ?? DraftState.None;
+            return PublicCells.FindFrontMatter(_writtenCells.Value)?.Draft ?? DraftState.None;
         }
         catch (NotebookException)
         {
-            // A broken file could still be published as a download, or by a link.
-            var text = ReadRawText();
+            // A broken file could still be published by a link, or as data.
+            var text = ReadOr("", ReadRawText);
             if (IsMarkdown) return FrontMatter.Read(text)?.Draft ?? DraftState.None;
             return FrontMatter.HasDraftKey(text) ? DraftState.Unclear : DraftState.None;
         }
     }
 
-    private string ReadRawText()
+    private static T ReadOr<T>(T valueIfUnreadable, Func<T> read)
     {
         try
         {
-            using var reader = new StreamReader(new MemoryStream(NotebookFile.ReadBytes(file)));
-            return reader.ReadToEnd();
+            return read();
         }
         catch (NotebookException)
         {
-            // Its page reports why the file can't be opened.
-            return "";
+            // Its page reports the reason.
+            return valueIfUnreadable;
         }
     }
 
-    private static bool HasText(Cell cell) => !string.IsNullOrWhiteSpace(cell.Source);
-
-    private static FrontMatter? FindFrontMatter(Cell? cell) =>
-        cell is null or { Kind: CellKind.Code } ? null : FrontMatter.Read(cell.Source);
+    private string ReadRawText()
+    {
+        using var reader = new StreamReader(new MemoryStream(NotebookFile.ReadBytes(File)));
+        return reader.ReadToEnd();
+    }
 
     private IReadOnlyList<Cell> ReadCells()
     {
-        if (!IsMarkdown) return NotebookFile.Read(file, Bytes).Cells;
+        if (!IsMarkdown) return NotebookFile.Read(File, _bytes.Value).Cells;
 
-        var text = NotebookFile.Decode(file, Bytes).ReplaceLineEndings("\n");
+        var text = NotebookFile.Decode(File, _bytes.Value).ReplaceLineEndings("\n");
         return [new Cell("text", CellKind.Markdown, text, Tags: [])];
-    }
-
-    /// <summary>Replaces a page's settings by their title.</summary>
-    private Cell WithoutFrontMatter(Cell cell)
-    {
-        if (FindFrontMatter(cell) is not { } frontMatter) return cell;
-        if (frontMatter.Draft == DraftState.Draft)
-            throw new NotebookException($"{Label} is a draft; remove “draft: true”, or leave the page out.");
-        if (frontMatter.Draft == DraftState.Unclear)
-            throw new NotebookException($"{Label} {FrontMatter.UnclearDraft}.");
-
-        // Blank lines take the settings' place, so that warnings name the right lines.
-        var lineCount = cell.Source.AsSpan(0, frontMatter.Length).Count('\n');
-        var rest = new string('\n', lineCount) + cell.Source[frontMatter.Length..];
-        var title = frontMatter.Title.ReplaceLineEndings(" ").Trim();
-        var needsHeading = title.Length > 0 && !rest.TrimStart().StartsWith($"# {title}", StringComparison.Ordinal);
-        return cell with { Kind = CellKind.Markdown, Source = needsHeading ? $"# {title}{rest}" : rest };
-    }
-
-    /// <summary>
-    /// A cell that begins with <c>// solution</c>, perhaps after <c>#!</c> lines.
-    /// </summary>
-    [GeneratedRegex(@"\A(\s|#!.*\n)*//\s*solution\b", RegexOptions.IgnoreCase)]
-    private static partial Regex SolutionLineRegex();
-
-    private static byte[] ReadBytes(string file, Course course)
-    {
-        if (course.HasSolutions) return NotebookFile.ReadConverted(file);
-        if (!NotebookFile.IsMarkdown(file)) return ReadWithoutSolutions(file);
-
-        var bytes = NotebookFile.ReadConverted(file);
-        if (SolutionMarks.FindLine(NotebookFile.Decode(file, bytes)) is { } line)
-            throw new NotebookException($"{file}, line {line} would publish a solution; "
-                + "move that into a file whose name begins with _.");
-        return bytes;
-    }
-
-    private static byte[] ReadWithoutSolutions(string file)
-    {
-        var root = NotebookJson.Parse(file, NotebookFile.Decode(file, NotebookFile.ReadConverted(file)));
-        foreach (var (index, cell) in NotebookJson.ReadCells(file, root).Index().Reverse())
-        {
-            var node = root["cells"]![index]!;
-            // Saved outputs may show what a solution has computed.
-            if (cell.Kind == CellKind.Code) node["outputs"] = new JsonArray();
-            var isTagged = cell.Tags.Any(tag => tag.ToLowerInvariant() is CellTag.Solution or "solutions");
-            if (isTagged || SolutionLineRegex().IsMatch(cell.Source))
-                root["cells"]!.AsArray().RemoveAt(index);
-            else if (SolutionMarks.FindLine(cell.Source) is not null || SolutionMarks.AreInMetadata(node))
-                throw new NotebookException($"{file}, cell {index + 1} would publish a solution; "
-                    + "move that into a cell with the tag “solution”.");
-        }
-
-        // Jupyter saves the outputs of widgets apart from their cells.
-        if (root["metadata"] is JsonObject metadata) metadata.Remove("widgets");
-
-        var options = new JsonSerializerOptions
-        {
-            WriteIndented = true,
-            IndentSize = 1,
-            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        };
-        return Encoding.UTF8.GetBytes(root.ToJsonString(options));
     }
 }

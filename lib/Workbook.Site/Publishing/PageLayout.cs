@@ -23,15 +23,19 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
         SiteMap site, LectureCard card, Notebook notebook, NotebookRun run)
     {
         // Our lectures are English in any course, and our glossary explains only their words.
-        if (Course.IsLecture(notebook.Path) && !Course.IsWorkbook)
-            site = site with { Cover = site.Cover with { Language = "en" } };
+        if (!Course.Holds(notebook.Path)) site = site with { Cover = site.Cover with { Language = "en" } };
         // In a guide, words such as "term" and "commit" have their everyday meanings.
         var usesGlossary = Course.IsFromWorkbook(notebook.Path) && !Course.IsGuide(notebook.Path);
         var words = usesGlossary ? _words.Value : null;
         var page = LectureReader.CreatePage(card, notebook, run, ListLectureNames(site), _links, words, Course);
         var files = new CellFiles(Course, notebook);
         var pack = files.NeedsOwnPack ? CellFiles.OwnPack : "";
-        var plan = page.Plan! with { Folder = files.Folder, Pack = pack, WithholdsData = files.WithholdsData };
+        var plan = page.Plan! with
+        {
+            Folder = files.Folder,
+            Pack = pack,
+            CellsLackingFiles = files.FindCellsLackingFiles(page.Plan!.Inputs),
+        };
         page = page with { Plan = plan };
 
         var parts = new SharedParts();

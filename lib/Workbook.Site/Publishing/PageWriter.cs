@@ -47,9 +47,9 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
         return new SiteMap(cards, SiteAssets.Version)
         {
             Cover = Texts.Course.Cover,
-            Examples = Texts.GetLinks(CourseLink.Examples, cards),
-            Readers = Texts.GetLinks(CourseLink.Readers, cards),
-            ExampleCode = Texts.GetLinks(CourseLink.ExampleCode, cards),
+            Examples = Texts.GetLinks(PublishingPolicy.ExamplesList, cards),
+            Readers = Texts.GetLinks(PublishingPolicy.ReadersList, cards),
+            ExampleCode = Texts.GetLinks(PublishingPolicy.ExampleCodeList, cards),
             CoursePages = courseWriter.Pages,
             Threads = courseWriter.Threads,
             Mistakes = courseWriter.Mistakes,

@@ -13,18 +13,12 @@ public sealed record RenderOptions
     public string? Home { get; init; }
 
     /// <summary>
-    /// The full path of a notebook or Markdown file that becomes a site of its own, in place of the
-    /// course around it; null for the whole course.
-    /// </summary>
-    public string? SinglePage { get; init; }
-
-    /// <summary>
     /// Whether a render with failures leaves an existing site as it is. An instructor's unreadable
     /// page holds the new site back only if <see cref="IsStrict"/>.
     /// </summary>
     public bool KeepsOldSiteOnFailure { get; init; }
 
-    /// <summary>Whether warnings count as failures, and the course must list its pages.</summary>
+    /// <summary>Whether warnings count as failures.</summary>
     public bool IsStrict { get; init; }
 
     /// <summary>The course before its folder has been read.</summary>
@@ -34,7 +28,7 @@ public sealed record RenderOptions
 
     /// <summary>
     /// The site's folder; relative to the working directory. By default <c>site</c> in the
-    /// course's folder, or <c>NAME-site</c> beside a single page's file.
+    /// course's folder.
     /// </summary>
     public string? Output { get; init; }
 
@@ -45,9 +39,18 @@ public sealed record RenderOptions
     internal ScriptStore? Scripts { get; init; }
 
     /// <summary>
-    /// Names of the only notebooks to run; empty for all. The other pages stay as they are.
+    /// Names of the notebooks to run; empty for all. The others run only if they have changed.
     /// </summary>
     public IReadOnlyList<string> Only { get; init; } = [];
+
+    /// <summary>
+    /// Whether even a requested notebook of the author's keeps its last run if its code is the same.
+    /// A server asks for that when it knows that no data has changed.
+    /// </summary>
+    internal bool ReusesLastRuns { get; init; }
+
+    /// <summary>Names of the pages that stay as they are, because an editor is still saving them.</summary>
+    internal IReadOnlyList<string> HalfSaved { get; init; } = [];
 
     /// <summary>The site's public address. If it is unknown, the course's own counts.</summary>
     public SiteAddress Address { get; init; } = SiteAddress.Unknown;
@@ -123,8 +126,8 @@ public sealed record NotebookResult(
 /// </param>
 public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Notebooks)
 {
-    /// <summary>Full path of the page to open: the single page, or else the first page.</summary>
-    public string StartPage { get; init; } = Path.Combine(Site, "index.html");
+    /// <summary>Full path of the page to open.</summary>
+    public string StartPage => Path.Combine(Site, "index.html");
 
     /// <summary>
     /// Why the pages can't run their cells, in half a sentence; null when they can, or were never

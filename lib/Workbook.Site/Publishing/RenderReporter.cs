@@ -17,12 +17,6 @@ internal sealed class RenderReporter(int notebookCount, IProgress<RenderProgress
     /// <summary>A notebook begins.</summary>
     public void ReportStart(string name) => ReportCells(name, doneCells: 0, cellCount: 0, note: null);
 
-    /// <summary>A notebook that has ended must run again.</summary>
-    public void ReportRestart()
-    {
-        lock (_lock) _endedCount--;
-    }
-
     /// <summary>Receives the progress of one notebook's cells.</summary>
     public IProgress<CellProgress> CreateCellReporter(string name) => new CellReporter(this, name);
 

@@ -9,7 +9,7 @@ namespace Workbook.Site.Publishing;
 /// <param name="File">The notebook's path.</param>
 /// <param name="Card">Its card.</param>
 /// <param name="CacheKey">Stands for its run in the keys of pages; null when the run may not be
-/// kept, because it failed, lacks a dataset, or has uncertain inputs.</param>
+/// kept, because it failed, lacks a dataset, or is an author's fresh run.</param>
 /// <param name="ReadContent">Reads the notebook and its run; null if it is unreadable, has
 /// not run yet, or keeps its published page.</param>
 /// <param name="Failures">One sentence per failure.</param>
@@ -29,8 +29,11 @@ internal sealed record RenderedLecture(
     /// </summary>
     public bool KeepsPage { get; init; }
 
-    /// <summary>The inputs with which its run began; null if it has no run.</summary>
-    public RunKey? RunKey { get; init; }
+    /// <inheritdoc cref="NotebookText.Hash"/>
+    public string SourceHash { get; init; } = "";
+
+    /// <inheritdoc cref="NotebookText.WithheldSolutions"/>
+    public int WithheldSolutions { get; init; }
 
     /// <summary>Whether its only failure is that its file can't be read.</summary>
     public bool IsUnreadable { get; init; }
@@ -41,7 +44,7 @@ internal sealed record RenderedLecture(
     /// <summary>The uses of the glossary's terms in a page that is taken over.</summary>
     public IReadOnlyList<Mention> Mentions { get; init; } = [];
 
-    /// <summary>One sentence per missing dataset, and one if a package was missing.</summary>
+    /// <summary>One sentence per missing dataset, and one each for a missing package or language.</summary>
     public IReadOnlyList<string> RunWarnings { get; init; } = [];
 
     /// <summary>One sentence per dead link.</summary>
@@ -51,8 +54,12 @@ internal sealed record RenderedLecture(
     public IEnumerable<FileWarning> TextWarnings => DeadLinks.Prepend(Card.MarkupWarning).OfType<FileWarning>();
 
     /// <summary>A lecture that has only its card.</summary>
-    public static RenderedLecture WithoutRun(string file, LectureCard card) =>
-        new(file, card, CacheKey: null, ReadContent: null, Failures: [], FromCache: false, Elapsed: TimeSpan.Zero);
+    public static RenderedLecture WithoutRun(NotebookText text, LectureCard card) =>
+        new(text.File, card, CacheKey: null, ReadContent: null, Failures: [], FromCache: false, Elapsed: TimeSpan.Zero)
+        {
+            SourceHash = text.Hash,
+            WithheldSolutions = text.WithheldSolutions,
+        };
 
     /// <summary>The same lecture with more failures.</summary>
     public RenderedLecture WithFailures(IEnumerable<string> failures) =>

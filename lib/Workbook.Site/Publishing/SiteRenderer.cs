@@ -11,7 +11,7 @@ public sealed class SiteRenderer
 {
     private readonly RenderOptions _options;
     private readonly Course _course;
-    private readonly LectureSource _source;
+    private readonly RunNotebook _run;
     private readonly ContentCache _cache;
     private readonly RunDurations _durations;
     private readonly ScriptStore _scripts;
@@ -31,7 +31,7 @@ public sealed class SiteRenderer
         var cacheFolder = Path.Combine(_course.StateFolder, "cache");
         var workbookState = Path.Combine(_course.WorkbookRoot, ".workbook");
         _cache = new ContentCache(cacheFolder, options.IgnoresCache);
-        _source = new LectureSource(_options, _course, _cache, run ?? NotebookRunner.RunAsync);
+        _run = run ?? NotebookRunner.RunAsync;
         _durations = new RunDurations(new ContentCache(cacheFolder, ignoresOldEntries: false));
         _facts = new PublishedFacts(_course);
         _scripts = options.Scripts ?? new ScriptStore(Path.Combine(workbookState, "scripts"))
@@ -57,10 +57,20 @@ public sealed class SiteRenderer
     {
         string[] notebooks = [.. _course.Pages.Select(page => page.File)];
         var requestedFiles = FindRequestedFiles(notebooks);
+        var source = new LectureSource(_options, _course, _cache, _run)
+        {
+            SparedFiles = _options.ReusesLastRuns ? notebooks : [.. notebooks.Except(requestedFiles)],
+        };
         using var setAside = new SetAsideFolder(_options.Root, _options.ReportSetAside);
         using var folder = SiteFolder.Open(_options.Output ?? _course.DefaultSite, setAside);
-        if (_course.IsSinglePage) folder.ReserveForSinglePage();
-        requestedFiles = [.. notebooks.Where(file => requestedFiles.Contains(file) || _facts.IsStale(folder, file))];
+        var texts = Array.ConvertAll(notebooks, file => new NotebookText(file, _course));
+        requestedFiles =
+        [
+            .. from text in texts
+               where !_options.HalfSaved.Contains(text.Name)
+               where requestedFiles.Contains(text.File) || _facts.IsStale(folder, text)
+               select text.File,
+        ];
 
         // Only the very first render has to fetch MiniSearch, and to build the browser program.
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -69,7 +79,8 @@ public sealed class SiteRenderer
         try
         {
             var stamp = new SiteStamp(_course, folder.Path, _options.Address, _cache);
-            var courseRun = await CourseRun.BeginAsync(_source, folder, _course, requestedFiles, cancellationToken);
+            var courseRun =
+                await CourseRun.BeginAsync(source, folder, _course, texts, requestedFiles, cancellationToken);
             var (pageWriter, earlySite) = PrepareWriters(folder, courseRun);
             program = earlySite?.AddProgramAsync(FindProgramAsync, cancellation.Token)
                 ?? Task.Run(() => FindProgramAsync(cancellation.Token), CancellationToken.None);
@@ -77,7 +88,7 @@ public sealed class SiteRenderer
             if (stamp.ReadLinkedFilesIfCurrent(lectures, pageWriter.Texts) is { } linkedFiles)
             {
                 var unchangedResult = CreateResult(folder, courseRun, lectures, requestedFiles, scriptWarnings: []);
-                return AddPublishedFiles(unchangedResult with { LinkedFiles = linkedFiles });
+                return AddPublishedFiles(unchangedResult with { LinkedFiles = linkedFiles }, sources: []);
             }
 
             if (!program.IsCompleted && RunsCells) progress?.Report(CreateBuildProgress(courseRun.CountedFiles.Count));
@@ -98,7 +109,6 @@ public sealed class SiteRenderer
                 WhyNoRunner = scripts.Program.Problem,
                 LinkedFiles = writer.Links.Files,
             };
-            if (_course.IsSinglePage) result = CompleteSinglePageResult(result, writer.Links);
             cancellationToken.ThrowIfCancellationRequested();
             var hasFailed = result.Failed > CountToleratedFailures(lectures);
             if (hasFailed && _options.KeepsOldSiteOnFailure && folder.IsPublished)
@@ -106,12 +116,13 @@ public sealed class SiteRenderer
 
             _facts.Save(folder.Staging, lectures);
             folder.Publish();
-            // A stamp lets the next render skip its work, so only a site that lacks nothing gets
-            // one.
-            if (result.Failed == 0 && scriptWarnings.Count == 0 && writer.IsFlawless)
+            // A stamp lets the next render skip its work, so only a site gets one about whose pages
+            // there is nothing to say.
+            var sources = writer.Links.SourcesOfAuthor;
+            if (result.Failed == 0 && scriptWarnings.Count == 0 && writer.IsFlawless && sources.Count == 0)
                 stamp.Save(lectures, pageWriter.Texts, result.LinkedFiles);
             _cache.DeleteUnused();
-            return AddPublishedFiles(result);
+            return AddPublishedFiles(result, sources);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -126,9 +137,9 @@ public sealed class SiteRenderer
         }
     }
 
-    /// <summary>An instructor's unreadable page does not hold back the other pages.</summary>
+    /// <summary>An author's unreadable page does not hold back the other pages.</summary>
     private int CountToleratedFailures(IReadOnlyList<RenderedLecture> lectures) =>
-        _course.IsWorkbook || _options.IsStrict ? 0 : lectures.Count(lecture => lecture.IsUnreadable);
+        _options.IsStrict ? 0 : lectures.Count(lecture => lecture.IsUnreadable && !_course.IsOurs(lecture.File));
 
     /// <summary>Reads the course's texts, and begins an early site if a reader waits.</summary>
     private (PageWriter Pages, EarlySite? Early) PrepareWriters(SiteFolder folder, CourseRun courseRun)
@@ -218,30 +229,8 @@ public sealed class SiteRenderer
     internal static string QuotePath(string path) =>
         path.All(character => char.IsLetterOrDigit(character) || "./\\:_-".Contains(character)) ? path : $"\"{path}\"";
 
-    private static RenderResult CompleteSinglePageResult(RenderResult result, SiteLinks links)
-    {
-        const string note = "The links to other lectures are plain text, because this site has only one page.";
-        return result with
-        {
-            StartPage = Path.Combine(result.Site, $"{result.Notebooks[0].Name}.html"),
-            Notes = links.HasLeftOutLinks ? [.. result.Notes, note] : result.Notes,
-        };
-    }
-
-    /// <summary>A page is kept only if the cache lacks its text, so it may be old.</summary>
-    private IEnumerable<string> DescribeKeptPages(IReadOnlyList<RenderedLecture> lectures)
-    {
-        const int maxNames = 5;
-        var labels = lectures.Where(lecture => lecture.KeepsPage).Select(kept => _course.LabelOf(kept.File)).ToList();
-        if (labels.Count == 0) yield break;
-
-        var names = string.Join(", ", labels.Take(maxNames)) + (labels.Count > maxNames ? ", …" : "");
-        yield return $"--only has kept {Plural.Of(labels.Count, "old page")} ({names}), which may still show what you "
-            + "have since changed or withdrawn; render without --only before you publish.";
-    }
-
-    private RenderResult AddPublishedFiles(RenderResult result) =>
-        result with { PublishedFiles = [.. SiteLinks.ListPublishedFiles(_course, result.Site)] };
+    private RenderResult AddPublishedFiles(RenderResult result, IEnumerable<string> sources) =>
+        result with { PublishedFiles = [.. SiteLinks.ListPublishedFiles(_course, result.Site, sources)] };
 
     private RenderResult CreateResult(
         SiteFolder folder,
@@ -263,7 +252,13 @@ public sealed class SiteRenderer
                 .. cellFiles.SelectMany(files => files.Warnings).Distinct(),
                 .. scriptWarnings,
             ],
-            Notes = [.. _course.Notes, .. cellFiles.SelectMany(files => files.Notes), .. DescribeKeptPages(lectures)],
+            Notes =
+            [
+                .. _course.Notes,
+                .. FileWarning.Summarize(ListedFiles.DescribeSkips(_course)),
+                .. cellFiles.SelectMany(files => files.Notes),
+                .. _course.Policy.DescribeWithheld(lectures.Sum(lecture => lecture.WithheldSolutions)),
+            ],
             NotebookCount = courseRun.CountedFiles.Count,
             IsStrict = _options.IsStrict,
         };

@@ -15,14 +15,9 @@ internal sealed class SiteStamp(Course course, string site, SiteAddress address,
 {
     private const string CacheKind = "stamps";
 
-    /// <summary>
-    /// Taken before the render, so a file that changes during it counts as new. A single page needs
-    /// none, because it runs in every render.
-    /// </summary>
-    private readonly string _repositoryHash = course.IsSinglePage
-        ? ""
-        : HashFileStamps(course.Root, excludedFolder: site)
-            + (course.IsWorkbook ? "" : HashFileStamps(course.WorkbookRoot, excludedFolder: site));
+    /// <summary>Taken before the render, so a file that changes during it counts as new.</summary>
+    private readonly string _repositoryHash = string.Concat(
+        new[] { course.Root, course.WorkbookRoot }.Distinct().Select(root => HashFileStamps(root, site)));
 
     /// <summary>The files that the site's pages link to; null unless the site is current.</summary>
     public IReadOnlyList<string>? ReadLinkedFilesIfCurrent(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts)

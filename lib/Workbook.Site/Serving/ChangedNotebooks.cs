@@ -10,44 +10,50 @@ namespace Workbook.Site.Serving;
 internal sealed class ChangedNotebooks
 {
     private readonly List<string> _namesToRender = [];
-    private readonly List<string> _errors = [];
+    private readonly Dictionary<string, string> _errorsByName = [];
 
     internal ChangedNotebooks(Course course, string site, FileChanges changes)
     {
         // Any other file, such as course.yml or a deleted notebook, may change every page.
-        var hasOtherChanges = changes.Files.Except(course.Pages.Select(page => page.File)).Count > 0;
-        // A Markdown page may also be a notebook's data.
-        var hasNewMarkdown = !course.IsWorkbook && !changes.Files.All(NotebookFile.IsNotebook);
-        var dataFolder = Path.Combine(course.Root, "data") + Path.DirectorySeparatorChar;
-        var hasDataChanges = changes.Files.Any(file => file.StartsWith(dataFolder, StringComparison.Ordinal));
-        AffectsAllPages = changes.IsFirst || hasOtherChanges || (hasNewMarkdown && hasDataChanges);
+        var otherFiles = changes.Files.Except(course.Pages.Select(page => page.File));
+        var texts = changes.Files.Where(NotebookFile.IsMarkdown).ToList();
+        MayChangeResults = changes.IsFirst || !otherFiles.All(NotebookFile.IsNotebook);
 
+        List<string> readablePages = [];
         foreach (var (name, file, _) in course.Pages)
         {
-            var isChanged = AffectsAllPages || changes.Files.Contains(file);
-            var mayReadNewMarkdown = hasNewMarkdown && NotebookFile.IsNotebook(file);
-            if (!isChanged && !mayReadNewMarkdown) continue;
-
             try
             {
                 var notebook = new NotebookText(file, course).Read();
-                if (isChanged || DataFiles.ReadsMarkdown(new NamedFiles(notebook))) _namesToRender.Add(name);
+                MayChangeResults |= texts.Count > 0 && NamesAny(notebook, texts);
+                readablePages.Add(name);
+                if (changes.Files.Contains(file)) _namesToRender.Add(name);
             }
             catch (NotebookException error)
             {
                 var hasPage = SiteFolder.IsWhole(site) && File.Exists(Path.Combine(site, name + ".html"));
-                if (hasPage) _errors.Add(error.Message);
+                if (hasPage) _errorsByName[name] = error.Message;
                 else _namesToRender.Add(name);
             }
         }
+
+        AffectsAllPages = MayChangeResults || otherFiles.Count > 0;
+        if (AffectsAllPages) _namesToRender = [.. _namesToRender.Union(readablePages)];
     }
 
     /// <summary>Whether more than single pages has changed.</summary>
     internal bool AffectsAllPages { get; }
 
+    /// <summary>Whether a file has changed that cells may read, so that they must run again.</summary>
+    internal bool MayChangeResults { get; }
+
     /// <summary>Names of the notebooks to render.</summary>
     internal IReadOnlyList<string> NamesToRender => _namesToRender;
 
-    /// <summary>One sentence for each that can't be read.</summary>
-    internal IReadOnlyList<string> Errors => _errors;
+    /// <summary>One sentence for each that can't be read, by its name.</summary>
+    internal IReadOnlyDictionary<string, string> Errors => _errorsByName;
+
+    /// <summary>A Markdown page may also be a notebook's data.</summary>
+    private static bool NamesAny(Notebook notebook, List<string> files) => new NamedFiles(notebook).Paths
+        .Any(path => files.Exists(file => file.StartsWith(path, StringComparison.Ordinal)));
 }

@@ -113,7 +113,7 @@ public sealed class SiteServer : IAsyncDisposable
         try
         {
             var notebooks = new ChangedNotebooks(CourseFolder.Read(_options.Render), _folder, changes);
-            notices.AddRange(notebooks.Errors);
+            notices.AddRange(notebooks.Errors.Values);
             var areAllUnreadable = notebooks.NamesToRender.Count == 0 && notebooks.Errors.Count > 0;
             if (!areAllUnreadable)
             {
@@ -121,6 +121,8 @@ public sealed class SiteServer : IAsyncDisposable
                 var options = _options.Render with
                 {
                     Only = notebooks.NamesToRender,
+                    HalfSaved = [.. notebooks.Errors.Keys],
+                    ReusesLastRuns = !notebooks.MayChangeResults,
                     Reader = reader,
                     RetriesFailures = notebooks.AffectsAllPages,
                 };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 
@@ -15,13 +16,13 @@ namespace Workbook.Site.Serving;
 internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
 {
     /// <summary>
-    /// A cell that writes a data file triggers another render. It creates the file in the first
-    /// render, and writes the same bytes in the second, so the third comes from the cache. If data
-    /// still changes during the third, the renders would never end.
+    /// A cell that writes a data file triggers another render, in which it writes the same bytes. If
+    /// they still differ in the third, the renders would never end.
     /// </summary>
     private const int RendersToSettle = 3;
 
     private readonly Lock _lock = new();
+    private readonly Dictionary<string, string> _hashesOfWrittenData = [];
     private HashSet<Stamp> _fileStamps = [];
     private IReadOnlyList<string> _linkedFiles = [];
     private HashSet<Stamp> _dataStamps = [];
@@ -44,7 +45,12 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
         lock (_lock)
         {
             _isDataPaused = false;
-            _unsettledRenders = _dataStamps.SetEquals(StampData()) ? 0 : _unsettledRenders + 1;
+            var stamps = StampData().ToHashSet();
+            var writtenFiles = stamps.Except(_dataStamps).Select(stamp => stamp.File).ToList();
+            var rewrittenFiles = writtenFiles.Where(HasSameBytesAgain).ToHashSet();
+            _dataStamps.RemoveWhere(stamp => rewrittenFiles.Contains(stamp.File));
+            _dataStamps.UnionWith(stamps.Where(stamp => rewrittenFiles.Contains(stamp.File)));
+            _unsettledRenders = _dataStamps.SetEquals(stamps) ? 0 : _unsettledRenders + 1;
             return _unsettledRenders < RendersToSettle ? null : TakeDataChanges().FirstOrDefault();
         }
     }
@@ -99,19 +105,26 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
             .Where(file => CourseFolder.IsPage(file) || Path.GetExtension(file) is ".csx")
             .ToList();
         files.Add(Path.Combine(course.CourseFileFolder, CourseFile.Name));
-        if (!course.IsWorkbook) return files;
-
-        files.AddRange(CourseFolder.ListPaths(Path.Combine(course.Root, "data")));
-        var libFolder = Path.Combine(course.Root, "lib");
-        if (!Directory.Exists(libFolder)) return files;
-
-        foreach (var project in Directory.GetDirectories(libFolder))
-        {
-            var buildOutputs = CourseFolder.ListPaths(Path.Combine(project, "bin"));
-            files.AddRange(buildOutputs.Where(file => Path.GetExtension(file) == ".dll"));
-        }
-
+        files.AddRange(course.Policy.SourceFolders.SelectMany(CourseFolder.ListPaths));
         return files;
+    }
+
+    /// <summary>Whether a render has left a file as the last render that wrote it did.</summary>
+    private bool HasSameBytesAgain(string file)
+    {
+        try
+        {
+            // A pipe has the length 0, and might be read forever.
+            using var stream = new FileInfo(file).Length == 0 ? Stream.Null : File.OpenRead(file);
+            var hash = Convert.ToHexString(SHA256.HashData(stream));
+            var isSame = _hashesOfWrittenData.GetValueOrDefault(file) == hash;
+            _hashesOfWrittenData[file] = hash;
+            return isSame;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private List<string> TakeDataChanges()

@@ -5,7 +5,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 
 namespace Workbook.Site.Tests.Publishing;
 
-/// <summary>A site publishes the listed files and the loaded code, and no other data.</summary>
+/// <summary>A site publishes the listed files, and no other data or code.</summary>
 public sealed class CellFilesTests : IDisposable
 {
     private readonly SmallRepository _workbook = new();
@@ -18,6 +18,8 @@ public sealed class CellFilesTests : IDisposable
         _workbook.Write("mine/data/grades/all.txt", "text");
         _workbook.Write("mine/_grader.cs", "#load \"shared.cs\"");
         _workbook.Write("mine/empty.txt", "");
+        _workbook.Write("mine/helpers.csx", "var two = 2;");
+        _workbook.Write("mine/Mine.dll", "code");
         _workbook.Write("mine/notes/draft.md", "---\ndraft: true\n---\n");
         _workbook.Write("mine/shared.cs", """string Read() => File.ReadAllText("a.txt");""");
     }
@@ -54,18 +56,16 @@ public sealed class CellFilesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("""File.ReadAllText("data/a.txt")""", "")]
-    [InlineData("""Directory.GetFiles("data"); job.Run("data/*.txt")""", "")]
-    [InlineData("#!import shared.cs", "shared.cs")]
-    [InlineData("#load \"shared.cs\"", "shared.cs")]
-    [InlineData("#load \"_grader.cs\"", "")]
-    [InlineData("#if false\n#load \"shared.cs\"\n#endif", "")]
-    public void Code_brings_only_the_scripts_that_it_loads(string code, string expected) =>
-        Assert.Equal(expected, ListData(ReadCourse(""), code));
+    [InlineData("""File.ReadAllText("data/a.txt")""")]
+    [InlineData("""Directory.GetFiles("data"); job.Run("data/*.txt")""")]
+    [InlineData("#!import shared.cs")]
+    [InlineData("#load \"shared.cs\"")]
+    public void Code_brings_no_file(string code) => Assert.Empty(ListData(ReadCourse(""), code));
 
     [Theory]
     [InlineData("""Open("Zoë's, #1.csv")""")]
-    [InlineData("#load \"shared.cs\"")]
+    [InlineData("#load \"helpers.csx\"")]
+    [InlineData("#r \"Mine.dll\"")]
     public void The_note_on_an_unlisted_file_has_a_line_that_lists_it(string code)
     {
         var note = Assert.Single(FindFiles(ReadCourse(""), code).Notes);
@@ -73,7 +73,7 @@ public sealed class CellFilesTests : IDisposable
         var files = FindFiles(ReadCourse(note.Split("course.yml: ")[1]), code);
 
         Assert.Empty(files.Notes);
-        Assert.False(files.WithholdsData);
+        Assert.Empty(files.FindCellsLackingFiles([[]]));
     }
 
     [Theory]
@@ -86,7 +86,18 @@ public sealed class CellFilesTests : IDisposable
     [InlineData("File.Exists(Console.ReadLine())", true)]
     [InlineData("""Open("data/a.txt", "*", ".") // Open("a.txt")""", false)]
     public void A_page_knows_when_it_may_lack_a_file(string code, bool expected) =>
-        Assert.Equal(expected, FindFiles(ReadCourse("files: [data/*.txt]"), code).WithholdsData);
+        Assert.Equal(expected, FindFiles(ReadCourse("files: [data/*.txt]"), code).FindCellsLackingFiles([[]]) is [0]);
+
+    [Fact]
+    public void Only_the_cell_with_a_private_file_and_those_that_build_on_it_may_lack_it()
+    {
+        var course = ReadCourse("");
+        Cell[] cells = [Code("a", "1"), Code("b", ""), Code("c", "Open(\"a.txt\")"), Code("d", "2"), Code("e", "3")];
+
+        var files = new CellFiles(course, new Notebook(Path.Combine(course.Root, "week.ipynb"), cells));
+
+        Assert.Equal([1, 3], files.FindCellsLackingFiles([[], [], [0], [1]]));
+    }
 
     private Course ReadCourse(string yaml)
     {

@@ -8,14 +8,18 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Publishing;
 
-/// <summary>An instructor's notebook runs again when its data changes.</summary>
+/// <summary>An author's pages show today's results.</summary>
 public sealed class DataFilesTests : IDisposable
 {
     private readonly SmallRepository _workbook = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("course-").FullName;
     private readonly Channel<ServeNews> _news = Channel.CreateUnbounded<ServeNews>();
 
-    public DataFilesTests() => Write("count.dib", "Count(\"books/*.txt\")");
+    public DataFilesTests()
+    {
+        Write("course.yml", "pages: [count]");
+        Write("count.dib", "Count(\"books/*.txt\")");
+    }
 
     public void Dispose()
     {
@@ -24,76 +28,76 @@ public sealed class DataFilesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("books/a.txt", true)]
-    [InlineData("_inputs/a.csv", true)]
-    [InlineData("grades/all.csv", true)]
-    [InlineData("data/pictures/a.png", true)]
-    [InlineData("notes.md", false)]
-    [InlineData("notes.md~", false)]
-    [InlineData("other.ipynb", false)]
-    [InlineData("course.yml", false)]
-    [InlineData(".output/log.txt", false)]
-    public void Only_data_changes_the_key(string path, bool isData)
+    [InlineData("""Count($"{up}/shared/{name}")""")]
+    [InlineData("""Process.Start("cat", arguments)""")]
+    [InlineData("1 + 1")]
+    public async Task An_authors_notebook_runs_in_every_full_render(string code)
     {
-        Write(path, "one");
-        var before = GetKey();
+        Write("count.dib", code);
+        await RenderAsync(_ => "Xyzzy");
 
-        Write(path, "two");
+        var result = await RenderAsync(_ => "Plugh");
 
-        Assert.Equal(isData, before != GetKey());
+        Assert.Contains("Plugh", File.ReadAllText(Path.Combine(result.Site, "count.html")));
     }
 
     [Fact]
-    public void Markdown_in_a_folder_that_a_cell_lists_is_data()
+    public async Task In_a_clone_only_our_unedited_lectures_are_cached()
     {
-        Write("count.dib", "Directory.GetFiles(\"notes\")");
-        Write("notes/a.md", "one");
-        var before = GetKey();
+        foreach (var name in new[] { "01-ours", "02-edited", "mine" })
+            _workbook.Add(name, (Pages.Samples.Code("a", "1"), Pages.Samples.Ran("a")));
+        var list = Path.Combine(_workbook.Root, WorkbookFiles.ListFile);
+        File.WriteAllLines(list, File.ReadAllLines(list).Where(line => !line.Contains("mine")));
+        var edited = Path.Combine(_workbook.Root, "notebooks", "02-edited.ipynb");
+        File.WriteAllText(edited, File.ReadAllText(edited).Replace("\"1\"", "\"Read(path)\""));
+        await _workbook.RenderAsync();
 
-        Write("notes/a.md", "two");
+        await _workbook.RenderAsync();
 
-        Assert.NotEqual(before, GetKey());
+        Assert.Equal(["02-edited", "mine"], _workbook.Order.Skip(3));
     }
 
-    [Theory]
-    [InlineData("""Count("OUTSIDE")""", 2)]
-    [InlineData("""Count("OUTSIDE/**/*.txt")""", 2)]
-    [InlineData("""Count($"OUTSIDE/part{n}")""", 2)]
-    [InlineData("""Count("../" + name)""", 2)]
-    [InlineData("""XDocument.Load($".settings{n}.xml")""", 2)]
-    [InlineData("""Count(name + ".txt")""", 2)]
-    [InlineData("""Count(Path.Combine(up, name))""", 2)]
-    [InlineData("""Count(Environment.GetEnvironmentVariable("BOOK"))""", 2)]
-    [InlineData("System.IO.File.ReadAllText(path)", 2)]
-    [InlineData("paths.Select(File.ReadAllText)", 2)]
-    [InlineData("StreamReader reader = new(path);", 2)]
-    [InlineData("""File.ReadAllText("OUTSIDE/Workbook.sln")""", 1)]
-    [InlineData("""Create("/no-such-znode", "/", $"{a}/{b}.", line.File)""", 1)]
-    public async Task A_notebook_runs_again_if_the_cache_cannot_know_its_files(string code, int expected)
+    [Fact]
+    public async Task Only_runs_the_named_page_and_those_whose_code_has_changed()
     {
-        Write("a.txt", "one");
-        Write(".settings1.xml", "one");
-        Write("count.dib", code.Replace("OUTSIDE", _workbook.Root.Replace('\\', '/')));
-        var runs = 0;
+        Write("course.yml", "pages: [count, same, prose, code]");
+        foreach (var name in new[] { "same", "prose", "code" }) Write($"{name}.dib", "#!markdown\nXyzzy\n#!csharp\n1");
+        await RenderAsync(_ => "");
+        Write("prose.dib", "#!markdown\nPlugh\n#!csharp\n1");
+        Write("code.dib", "#!markdown\nPlugh\n#!csharp\n2");
+        List<string> runs = [];
 
-        await RenderAsync(_ => $"{runs++}");
-        await RenderAsync(_ => $"{runs++}");
+        var result = await RenderAsync(RunCell, "count");
 
-        Assert.Equal(expected, runs);
+        Assert.Equal(["count", "code"], runs);
+        Assert.Equal(["same.html"], SiteBytes.FindFiles(result.Site, "Xyzzy").Where(file => file.EndsWith(".html")));
+
+        string RunCell(Notebook notebook)
+        {
+            runs.Add(notebook.Name);
+            return "";
+        }
     }
 
-    [Fact, Slow]
-    public void The_cache_knows_all_files_of_our_own_course()
+    [Fact]
+    public async Task Only_never_brings_back_the_results_of_an_older_run()
     {
-        var course = CourseFolder.Read(new() { Root = Repository.Root });
-        var keys = new NotebookKeys(course);
+        Write("course.yml", "pages: [count, other]");
+        Write("other.dib", "1");
+        await RenderAsync(_ => "Xyzzy");
+        Write("other.dib", "2");
+        await RenderAsync(_ => "Plugh");
+        Write("other.dib", "1");
 
-        Assert.All(course.Pages, page => Assert.True(keys.ComputeKey(new(page.File, course)).IsComplete));
+        var result = await RenderAsync(_ => "Plugh", "count");
+
+        Assert.Empty(SiteBytes.FindFiles(result.Site, "Xyzzy"));
     }
 
     [Fact]
     public async Task A_page_shows_what_a_chain_of_notebooks_has_just_written()
     {
+        Write("course.yml", "pages: [a, b, count]");
         Write("b.dib", """Copy("first.txt", "second.txt")""");
         Write("count.dib", "File.ReadAllText(path)");
         var first = Write("first.txt", "none");
@@ -118,6 +122,7 @@ public sealed class DataFilesTests : IDisposable
     [Fact]
     public async Task No_notebook_runs_twice_because_of_its_own_file()
     {
+        Write("course.yml", "pages: [a, b, count]");
         foreach (var name in "ab") Write($"{name}.dib", $"Write(\"{name}.txt\")");
         var runs = 0;
 
@@ -135,12 +140,24 @@ public sealed class DataFilesTests : IDisposable
         Directory.CreateSymbolicLink(Path.Combine(_folder, "up"), "..");
         File.CreateSymbolicLink(Path.Combine(_folder, "circle"), "circle");
         File.CreateSymbolicLink(Path.Combine(_folder, "lost"), "nowhere");
-        var before = GetKey();
-        Assert.Equal(before, GetKey());
 
-        Write(".store/a.txt", "two");
+        var files = DataFiles.Find(new Course(_folder, _workbook.Root));
 
-        Assert.NotEqual(before, GetKey());
+        Assert.Contains(files, file => Path.GetFileName(file) == "a.txt");
+    }
+
+    [Fact, Slow]
+    public async Task The_server_runs_nothing_for_a_notebooks_prose()
+    {
+        Write("count.dib", "#!markdown\nOld\n#!csharp\n1");
+        var runs = 0;
+        await using var server = await ServeAsync(() => runs++);
+
+        File.Move(Write(".new", "#!markdown\nPlugh\n#!csharp\n1"), Path.Combine(_folder, "count.dib"), overwrite: true);
+
+        var site = (await ReadNewsAsync()).Result!.Site;
+        Assert.Contains("Plugh", File.ReadAllText(Path.Combine(site, "count.html")));
+        Assert.Equal(1, runs);
     }
 
     [Theory, Slow]
@@ -150,6 +167,8 @@ public sealed class DataFilesTests : IDisposable
     public async Task The_server_runs_a_notebook_for_data_and_not_for_prose(string pattern, string file, int expected)
     {
         Write("count.dib", $"Count(\"{pattern}\")");
+        Write("course.yml", "pages: [count, a.md]");
+        Write("a.md", "one");
         Write(file, "one");
         var runs = 0;
         await using var server = await ServeAsync(() => runs++);
@@ -172,24 +191,14 @@ public sealed class DataFilesTests : IDisposable
             Write("log.txt", differsEachTime ? $"{runs}" : "same");
         });
 
+        var last = await ReadNewsAsync();
+        if (differsEachTime) last = await ReadNewsAsync();
+        // This render runs no cell, unless another was still due.
+        File.Move(Write(".new", "1"), Path.Combine(_folder, "unlisted.dib"));
         await ReadNewsAsync();
-        var third = await ReadNewsAsync();
 
         Assert.Equal(differsEachTime ? 3 : 2, runs);
-        Assert.Equal(differsEachTime, third.Notice is not null);
-    }
-
-    [Fact]
-    public async Task A_notebook_does_not_run_twice_because_an_earlier_one_reads_the_same_file()
-    {
-        Write("in.txt", "input");
-        Write("a.dib", """Read("in.txt")""");
-        Write("b.dib", """Copy("in.txt", "copy.txt")""");
-        var copies = 0;
-
-        await RenderAsync(notebook => notebook.Name == "b" ? Write("copy.txt", $"{++copies}") : "");
-
-        Assert.Equal(1, copies);
+        Assert.Equal(differsEachTime, last.Notice is not null);
     }
 
     [Theory]
@@ -219,11 +228,11 @@ public sealed class DataFilesTests : IDisposable
         Assert.Equal([notes], changes.Files);
     }
 
-    private Task<RenderResult> RenderAsync(Func<Notebook, string> runCell) => new SiteRenderer(
-        new() { Root = _folder, Home = _workbook.Root, Scripts = _workbook.Scripts, Jobs = 1 },
+    private Task<RenderResult> RenderAsync(Func<Notebook, string> runCell, params string[] only) => new SiteRenderer(
+        new() { Root = _folder, Home = _workbook.Root, Scripts = _workbook.Scripts, Jobs = 4, Only = only },
         (notebook, _, _, _) =>
         {
-            var cell = Pages.Samples.Ran(notebook.Cells[0].Id, new StreamOutput(false, runCell(notebook)));
+            var cell = Pages.Samples.Ran(notebook.Cells[^1].Id, new StreamOutput(false, runCell(notebook)));
             return Task.FromResult(new NotebookRun([cell], TimeSpan.Zero));
         }).RenderAsync();
 
@@ -247,10 +256,4 @@ public sealed class DataFilesTests : IDisposable
     private Task<ServeNews> ReadNewsAsync() => _news.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(2));
 
     private string Write(string path, string text) => _workbook.Write(Path.Combine(_folder, path), text);
-
-    private RunKey GetKey()
-    {
-        var course = new Course(_folder, _workbook.Root);
-        return new NotebookKeys(course).ComputeKey(new NotebookText(Path.Combine(_folder, "count.dib"), course));
-    }
 }

@@ -10,7 +10,12 @@ public sealed class RunScriptsTests : IDisposable
 {
     private readonly TemporaryFolder _root = new();
 
-    public RunScriptsTests() => _root.Write("notebooks/course.yml", "files: [../data]");
+    public RunScriptsTests()
+    {
+        _root.Write("notebooks/course.yml", "files: ['../data/*', '../data/class/*']");
+        string[] samples = ["a.txt", "open.txt", ".env", ".exam/answers.txt", "grades.csv", "class/grades.csv"];
+        _root.Write(WorkbookFiles.ListFile, string.Join('\n', samples.Select(name => $"data/{name}")));
+    }
 
     public void Dispose() => _root.Dispose();
 

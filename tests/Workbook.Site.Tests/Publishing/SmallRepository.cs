@@ -11,18 +11,21 @@ namespace Workbook.Site.Tests.Publishing;
 /// </summary>
 internal sealed class SmallRepository : IDisposable
 {
+    private const string Settings = "title: The 6.824 Workbook\ndescription: A course.\nheadline: Break it.\n";
+
     /// <summary>The real repository's scripts, so that no test's render has to ask npm.</summary>
     private static readonly Lazy<string> RealScripts = new(FetchScripts);
 
     private readonly Dictionary<string, NotebookRun> _runs = new(StringComparer.Ordinal);
     private readonly List<string> _order = [];
+    private readonly SortedDictionary<string, string> _workbookFiles = new(StringComparer.Ordinal);
 
     public SmallRepository()
     {
         Directory.CreateDirectory(Path.Combine(Root, "notebooks"));
         Directory.CreateDirectory(Path.Combine(Root, "data"));
         File.WriteAllText(Path.Combine(Root, "Workbook.sln"), "");
-        Write("notebooks/course.yml", "title: The 6.824 Workbook\ndescription: A course.\nheadline: Break it.\n");
+        Write("notebooks/course.yml", Settings);
         if (TestProcess.IsQuick)
         {
             Scripts = new StandInScripts(Write(".workbook/stand-in.js", ""));
@@ -69,7 +72,35 @@ internal sealed class SmallRepository : IDisposable
         return Add(name, notebook, run);
     }
 
+    /// <summary>Writes a file that comes with the workbook. The course lists it if it is a page.</summary>
     public string Write(string path, string text)
+    {
+        var file = WriteAsReader(path, text);
+        var name = Course.GetRelativePath(Root, file);
+        if (name.StartsWith('.') || Path.IsPathRooted(name) || name.StartsWith("mine/", StringComparison.Ordinal))
+            return file;
+
+        _workbookFiles[name] = Describe(name, file);
+        WriteIfChanged(WorkbookFiles.ListFile, string.Join('\n', _workbookFiles.Values));
+        ListPages();
+        return file;
+    }
+
+    /// <summary>Lists the pages that there are now, unless the test has its own settings.</summary>
+    public void ListPages()
+    {
+        var folder = Path.Combine(Root, "notebooks");
+        var settings = Path.Combine(folder, CourseFile.Name);
+        if (!File.Exists(settings)) return;
+        if (!File.ReadAllText(settings).StartsWith(Settings, StringComparison.Ordinal)) return;
+
+        var pages = Directory.GetFiles(folder).Where(file => CourseFolder.IsPage(file) && !Course.IsReadme(file))
+            .Select(file => CourseFile.Quote(Path.GetFileName(file))).Order(StringComparer.Ordinal).ToList();
+        WriteIfChanged(settings, Settings + (pages.Count == 0 ? "" : $"pages: [{string.Join(", ", pages)}]\n"));
+    }
+
+    /// <summary>Writes a file that the workbook doesn't know.</summary>
+    public string WriteAsReader(string path, string text)
     {
         var file = Path.GetFullPath(path, Root);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
@@ -89,6 +120,24 @@ internal sealed class SmallRepository : IDisposable
     }
 
     public void Dispose() => Directory.Delete(Root, recursive: true);
+
+    private static string Describe(string name, string file)
+    {
+        try
+        {
+            return NotebookFile.IsNotebook(file) ? WorkbookFiles.Describe(name, NotebookFile.Read(file).Cells) : name;
+        }
+        catch (NotebookException)
+        {
+            return name;
+        }
+    }
+
+    private void WriteIfChanged(string path, string text)
+    {
+        var file = Path.GetFullPath(path, Root);
+        if (!File.Exists(file) || File.ReadAllText(file) != text) WriteAsReader(file, text);
+    }
 
     private static string FetchScripts()
     {

@@ -10,11 +10,6 @@ namespace Workbook.Site.Pages;
 /// <param name="Href">Its address, relative to the site's folder.</param>
 public sealed record CourseLink(string Name, string Text, string Href)
 {
-    // The headings of the lists in the first page's text.
-    internal const string Examples = "Examples";
-    internal const string ExampleCode = "Their code";
-    internal const string Readers = "Readers";
-
     /// <summary>The id of the section that it leads to; empty for a whole page.</summary>
     internal string Section => Href.Split('#') is [_, var section] ? Uri.UnescapeDataString(section) : "";
 
@@ -44,7 +39,7 @@ public sealed record CourseLink(string Name, string Text, string Href)
 
         string ResolveAddress(string address)
         {
-            var links = new PageLinks(lectureNames, course.IsWorkbook ? course : null) { Folder = "data/course" };
+            var links = new PageLinks(lectureNames, course) { Folder = "data/course" };
             var href = links.Rewrite(address);
             if (href == PageLinks.LeftOutHref) return "";
             // Rewrite has recorded the link. It has a File only if its target is no course page.

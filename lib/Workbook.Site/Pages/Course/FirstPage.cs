@@ -62,8 +62,7 @@ public sealed record FirstPage(CourseMap Map)
             OpeningStage = stage,
             AfterOpeningStage = stage is null ? null : new PlaceInLecture(opening.Lecture, LecturePage.ReadOnId),
             Protocol = protocol,
-            Notes = [.. text.Parts.Where(part =>
-                part.Name is not (CourseLink.Examples or CourseLink.ExampleCode or CourseLink.Readers))],
+            Notes = [.. text.Parts.Where(part => !PublishingPolicy.OurLists.Contains(part.Name))],
             Complaints = text.Failure is { } failure ? [failure] : [],
             HeadElements = sharedParts.HeadElements,
             Scripts = sharedParts.Scripts,

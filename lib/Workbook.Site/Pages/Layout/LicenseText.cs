@@ -1,28 +1,15 @@
 
 namespace Workbook.Site.Pages;
 
-/// <summary>The words that a site says about its license, and about its relation to MIT.</summary>
+/// <summary>The words that a site says about its license.</summary>
 internal static class LicenseText
 {
-    private const string FooterNotice =
-        "<p>This site is not MIT's own. If you are enrolled in a course, you must follow that course's rules.</p>";
-
-    private const string WorkbookNotice = """
-        The workbook follows MIT's course 6.824. It is not MIT's own, and MIT has not endorsed it.
-        It contains solutions to the labs: if you are enrolled in a course, you must follow that course's rules.
-        """;
-
-    private const string CourseNotice = """
-        This site was made with the program `workbook`.
-        These licenses cover the parts that come with that program, and not the course's own pages.
-        """;
-
     /// <summary>The foot of every page, as HTML.</summary>
     /// <param name="sitePath">The way to the site's folder, ready for an attribute.</param>
     /// <param name="cover">The course's cover.</param>
     public static string RenderFooter(string sitePath, CourseCover cover) => $"""
         <footer class="site-foot">
-        {(cover.IsOurCourse ? FooterNotice : "")}
+        {cover.Notices.Footer}
         <p><a href="{sitePath}{CoursePage.License.Href}">License</a>
         <a href="{sitePath}{CoursePage.License.Href}#third-party-notices">Third-party notices</a></p>
         </footer>
@@ -33,7 +20,7 @@ internal static class LicenseText
     /// into a heading of level 2.
     /// </summary>
     public static string GetMarkdown(CourseCover cover) => $"""
-        {(cover.IsOurCourse ? WorkbookNotice : CourseNotice)}
+        {cover.Notices.License}
 
         ## The workbook's license
 

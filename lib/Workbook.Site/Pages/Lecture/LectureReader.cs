@@ -18,9 +18,9 @@ public static partial class LectureReader
     public static LectureCard CreateCard(Notebook notebook, NotebookRun run)
     {
         var texts = ListVisibleCells(notebook)
-            .Where(cell => cell.Kind == CellKind.Markdown).Select(cell => cell.Source);
+            .Where(cell => cell.Kind == CellKind.Markdown && !cell.IsSolution).Select(cell => cell.Source);
         var (title, summary) = MarkdownText.FindTitleAndSummary(texts);
-        var codeCells = notebook.Cells.Count(cell => cell.Kind == CellKind.Code);
+        var codeCells = notebook.Cells.Count(cell => cell.IsFilledCode);
         var predictions = ListVisibleCells(notebook).Where(Prediction.IsPrediction);
 
         var card = new LectureCard(
@@ -104,8 +104,7 @@ public static partial class LectureReader
         var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), sharedParts.ExtractFrom);
 
         var cellsToRun = notebook.ListCellsToRun();
-        var codeCells = notebook.Cells
-            .Where(cell => cell.Kind == CellKind.Code && !string.IsNullOrWhiteSpace(cell.Source)).ToList();
+        var codeCells = notebook.Cells.Where(cell => cell.IsFilledCode).ToList();
         var plan = new CellPlan(codeCells.Select(cell => cell.WhyNotRun is null ? cell.Submission : ""));
         var runsAllCells = course is not null && !course.IsFromWorkbook(notebook.Path);
         var runnableIds = codeCells.Where((_, number) => plan.CanRunInPage(number, runsAllCells))
@@ -129,6 +128,7 @@ public static partial class LectureReader
             else if (cell.WhyNotRun is not null) html = highlighter.ToHtml(cell.Source);
 
             links.Attachments = cell.Attachments;
+            search.IsInSolution = cell.IsSolution || cell.IsGradedAnswer;
             var cellRun = runsById.GetValueOrDefault(cell.Id);
             var cellBlocks = ReadCell(cell, html, cellRun);
             if (cellBlocks is [.., var lastBlock] && IsVisible(lastBlock) && !cell.HasTag(CellTag.Solution))

@@ -25,8 +25,8 @@ internal sealed record PagePlan(
     /// <summary>The name of the pack with the course's own files. It may not exist.</summary>
     public string Pack { get; init; } = "";
 
-    /// <summary>Whether the code may use a file that the site does not publish.</summary>
-    public bool WithholdsData { get; init; }
+    /// <summary>The cells that may use a file that the site does not publish.</summary>
+    public IReadOnlyList<int> CellsLackingFiles { get; init; } = [];
 
     public string ToHtml() => "<script type=\"application/json\" data-plan>"
         + $"{JsonSerializer.Serialize(this, JsonSerializerOptions.Web)}</script>";

@@ -137,7 +137,7 @@ internal sealed partial class MarkdownText
             else if (isIndexed && FindTitle(block) is { } title) _headings.Add(new Heading(Level: 1, Id: "top", title));
         }
 
-        if (isIndexed && _search is not null) AddSearchText(document, _search);
+        if (isIndexed && _search is not null) AddSearchText(document, markdown, _search);
         if (isIndexed) _glossary.ScanDocument(document, linksTerms);
         return document;
     }
@@ -235,10 +235,13 @@ internal sealed partial class MarkdownText
             inline is Formula formula ? formula.Html : WebUtility.HtmlEncode(TextOf(inline));
     }
 
-    private static void AddSearchText(MarkdownDocument document, SearchRecords search)
+    private static void AddSearchText(MarkdownDocument document, string markdown, SearchRecords search)
     {
+        var solutions = SolutionMarks.FindInText(markdown).ToList();
         foreach (var block in document.Descendants<LeafBlock>())
         {
+            if (solutions.Exists(part => part.Start <= block.Span.End && block.Span.Start <= part.End)) continue;
+
             if (block is HeadingBlock heading)
                 search.BeginSection(GetHeadingText(heading), heading.GetAttributes().Id ?? "");
             else if (block is HtmlBlock html)

@@ -143,11 +143,11 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     }
 
     /// <summary>Keeps only the file's name, because the rest of the path may be private.</summary>
-    private PageLink RefuseUrl(string url)
+    private static PageLink RefuseUrl(string url)
     {
         var fileName = url.Split('/', '\\')[^1];
-        var root = course is { IsSinglePage: true } ? $"the folder {Path.GetFileName(course.Root)}" : "the repository";
-        return new($"…/{fileName}", Href: "", Problem: $"leaves {root}; copy the file into it and use a relative path");
+        const string problem = "leaves the course's folder; copy the file into it and use a relative path";
+        return new($"…/{fileName}", Href: "", Problem: problem);
     }
 
     /// <summary>A path's segments from the repository's folder; null when it leaves that.</summary>
@@ -170,10 +170,8 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
 
         if (!isInstructorPage || segments is [Course.InstructorFolder, ..]) return segments;
 
-        // An instructor's copy of a lecture may still link to the library and its data. But in any
-        // other single page, ../data means the author's own folder.
-        var isOwnSinglePage = course?.SinglePage is { } page && !course.IsFromWorkbook(page);
-        return segments is ["lib" or "data", ..] && !isOwnSinglePage ? segments : null;
+        // An instructor's copy of a lecture may still link to the library and its data.
+        return segments is ["lib" or "data", ..] ? segments : null;
     }
 
     [GeneratedRegex("""(?i)<a [^>]*?href="(?<href>[^"]*)"[^>]*>(?<words>.*?)</a>""", RegexOptions.Singleline)]

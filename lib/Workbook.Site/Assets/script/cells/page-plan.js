@@ -1,12 +1,12 @@
 // All that the render knows about running this page's cells (PagePlan.cs). The first page has no plan.
 /**
  * @type {{
- *   folder: string, pack: string, runsAllCells: boolean, withholdsData: boolean,
- *   inputs: number[][], throwingCells: number[], testCells: number[],
+ *   folder: string, pack: string, runsAllCells: boolean,
+ *   inputs: number[][], throwingCells: number[], testCells: number[], cellsLackingFiles: number[],
  * }}
  */
 export const pagePlan = {
-  folder: "notebooks", pack: "", runsAllCells: false, withholdsData: false,
-  inputs: [], throwingCells: [], testCells: [],
+  folder: "notebooks", pack: "", runsAllCells: false,
+  inputs: [], throwingCells: [], testCells: [], cellsLackingFiles: [],
   ...JSON.parse(document.querySelector("script[data-plan]")?.textContent ?? "{}"),
 };
