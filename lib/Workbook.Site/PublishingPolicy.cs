@@ -27,8 +27,8 @@ internal sealed record PublishingPolicy(WorkbookFiles WorkbookFiles, string Cour
     /// <summary>The folders of our Markdown files that <c>course.yml</c> may list as pages.</summary>
     public IReadOnlyList<string> GuideFolders { get; init; } = [];
 
-    /// <summary>The folders with data and built libraries that change along with the pages.</summary>
-    public IReadOnlyList<string> SourceFolders { get; init; } = [];
+    /// <summary>Patterns for the data and the built libraries that change along with the pages.</summary>
+    public IReadOnlyList<string> SourcePatterns { get; init; } = [];
 
     /// <summary>The headings of the lists about our course that the first page shows.</summary>
     public IReadOnlyList<string> FirstPageLists { get; init; } = [];
@@ -53,7 +53,7 @@ internal sealed record PublishingPolicy(WorkbookFiles WorkbookFiles, string Cour
         {
             Cover = cover,
             GuideFolders = [Path.Combine(root, "data", "guides")],
-            SourceFolders = [Path.Combine(root, "data"), Path.GetDirectoryName(LibraryFiles.PathIn(root))!],
+            SourcePatterns = ["data/**", "lib/*/bin/**/*.dll"],
             FirstPageLists = OurLists,
         };
     }

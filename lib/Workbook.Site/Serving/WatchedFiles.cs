@@ -105,7 +105,7 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
             .Where(file => CourseFolder.IsPage(file) || Path.GetExtension(file) is ".csx")
             .ToList();
         files.Add(Path.Combine(course.CourseFileFolder, CourseFile.Name));
-        files.AddRange(course.Policy.SourceFolders.SelectMany(CourseFolder.ListPaths));
+        files.AddRange(course.Policy.SourcePatterns.SelectMany(part => FilePattern.FindMatches(course.Root, part)));
         return files;
     }
 

@@ -66,11 +66,12 @@ public sealed class DataFilesTests : IDisposable
         Write("prose.dib", "#!markdown\nPlugh\n#!csharp\n1");
         Write("code.dib", "#!markdown\nPlugh\n#!csharp\n2");
         List<string> runs = [];
+        string[] pages = ["same.html", "prose.html", "code.html"];
 
         var result = await RenderAsync(RunCell, "count");
 
         Assert.Equal(["count", "code"], runs);
-        Assert.Equal(["same.html"], SiteBytes.FindFiles(result.Site, "Xyzzy").Where(file => file.EndsWith(".html")));
+        Assert.Equal(["same.html"], SiteBytes.FindFiles(result.Site, "Xyzzy").Intersect(pages));
 
         string RunCell(Notebook notebook)
         {

@@ -70,15 +70,19 @@ public sealed class SharingTests : IDisposable
         await RenderAsync(Address);
         AssertAt(Address);
 
-        // A notebook that can't be read keeps its page when another one is rendered.
-        _repository.Write("notebooks/01-a.ipynb", "{");
-        await RenderAsync("http://other.example/", "02-课 #");
+        // Without the cache, the page that is not asked for is kept.
+        await _repository.RenderAsync(options => options with
+        {
+            Address = SiteAddress.Parse("http://other.example/"),
+            Only = ["02-课 #"],
+            IgnoresCache = true,
+        });
         AssertAt("http://other.example/");
 
         await _repository.RenderAsync(options => options with { Only = ["02-课 #"] });
         Assert.All(Pages, page => Assert.DoesNotContain("other.example", _repository.ReadSite(page)));
         Assert.False(File.Exists(Path.Combine(_repository.Site, "sitemap.xml")));
-        Assert.Equal(2, _repository.Started);
+        Assert.Equal(3, _repository.Started);
     }
 
     [Theory]

@@ -32,9 +32,8 @@ public sealed class SiteLinksTests : IDisposable
         Assert.Equal(bad.Except(["no.png"]), await BrokenAsync());
         Assert.Equal(2, _repository.Started);
 
-        _repository.Write("notebooks/01-a.ipynb", "{");
         _repository.Write("notebooks/a.png", "new");
-        await _repository.RenderAsync(options => options with { Only = ["02-b"] });
+        await _repository.RenderAsync(options => options with { Only = ["02-b"], IgnoresCache = true });
         Assert.Equal("new", _repository.ReadSite("files/notebooks/a.png"));
     }
 
@@ -50,7 +49,7 @@ public sealed class SiteLinksTests : IDisposable
         _repository.Write("notebooks/syllabus.md", $"# Syllabus\n\n[All lectures](README.md)\n\n{link}");
         _repository.Write("notebooks/README.md", "# Lectures");
         _repository.Write("data/guides/guide.md", "# Guide\n\n[a](../../notebooks/exam.md)");
-        _repository.Write($"notebooks/{file}", "Xyzzy");
+        _repository.WriteAsReader($"notebooks/{file}", "Xyzzy");
 
         await _repository.RenderAsync();
 

@@ -42,6 +42,7 @@ public sealed class SiteStampTests : IDisposable
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
         _repository.Add("01-one", (Text("# One"), null));
+        Directory.Move(Path.Combine(_repository.Root, "data", "course"), Path.Combine(_repository.Root, ".elsewhere"));
         var text = _repository.Write(".elsewhere/threads.md", "## Old part\n\n- 01\n");
         Directory.CreateSymbolicLink(Path.Combine(_repository.Root, "data", "course"), Path.GetDirectoryName(text)!);
         await _repository.RenderAsync();

@@ -86,19 +86,6 @@ internal sealed class SmallRepository : IDisposable
         return file;
     }
 
-    /// <summary>Lists the pages that there are now, unless the test has its own settings.</summary>
-    public void ListPages()
-    {
-        var folder = Path.Combine(Root, "notebooks");
-        var settings = Path.Combine(folder, CourseFile.Name);
-        if (!File.Exists(settings)) return;
-        if (!File.ReadAllText(settings).StartsWith(Settings, StringComparison.Ordinal)) return;
-
-        var pages = Directory.GetFiles(folder).Where(file => CourseFolder.IsPage(file) && !Course.IsReadme(file))
-            .Select(file => CourseFile.Quote(Path.GetFileName(file))).Order(StringComparer.Ordinal).ToList();
-        WriteIfChanged(settings, Settings + (pages.Count == 0 ? "" : $"pages: [{string.Join(", ", pages)}]\n"));
-    }
-
     /// <summary>Writes a file that the workbook doesn't know.</summary>
     public string WriteAsReader(string path, string text)
     {
@@ -115,11 +102,25 @@ internal sealed class SmallRepository : IDisposable
         IProgress<RenderProgress>? progress = null,
         CancellationToken cancellationToken = default)
     {
+        ListPages();
         var options = new RenderOptions { Root = Root, Scripts = Scripts };
         return new SiteRenderer(change?.Invoke(options) ?? options, RunAsync).RenderAsync(progress, cancellationToken);
     }
 
     public void Dispose() => Directory.Delete(Root, recursive: true);
+
+    /// <summary>Lists the pages that there are now, unless the test has its own settings.</summary>
+    private void ListPages()
+    {
+        var folder = Path.Combine(Root, "notebooks");
+        var settings = Path.Combine(folder, CourseFile.Name);
+        if (!File.Exists(settings)) return;
+        if (!File.ReadAllText(settings).StartsWith(Settings, StringComparison.Ordinal)) return;
+
+        var pages = Directory.GetFiles(folder).Where(file => CourseFolder.IsPage(file) && !Course.IsReadme(file))
+            .Select(file => CourseFile.Quote(Path.GetFileName(file))).Order(StringComparer.Ordinal).ToList();
+        WriteIfChanged(settings, Settings + (pages.Count == 0 ? "" : $"pages: [{string.Join(", ", pages)}]\n"));
+    }
 
     private static string Describe(string name, string file)
     {
