@@ -20,6 +20,6 @@ public sealed record FileWarning(string File, string Cause, string Sentence)
         var files = warnings.Select(warning => warning.File).Distinct().ToList();
         var names = string.Join(", ", files.Take(MaxNamedFiles));
         var rest = files.Count > MaxNamedFiles ? $" and {files.Count - MaxNamedFiles} more" : "";
-        return [$"{warnings[0].Sentence} This warning occurs {warnings.Count} times, for {names}{rest}."];
+        return [$"{warnings[0].Sentence} This occurs {warnings.Count} times, for {names}{rest}."];
     }
 }

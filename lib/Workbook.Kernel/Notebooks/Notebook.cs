@@ -70,7 +70,7 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
     /// <summary>Whether its slide type says that it is only for the speaker.</summary>
     internal bool IsSpeakerNote { get; init; }
 
-    /// <summary>Whether nbgrader has marked it as an answer.</summary>
+    /// <summary>Whether nbgrader has marked it as an answer, and has not yet put its stub there.</summary>
     internal bool IsGradedAnswer { get; init; }
 
     /// <summary>Whether the whole cell is a solution, by its tag or its first line.</summary>
@@ -119,7 +119,7 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
 
     private static string NormalizeTag(string tag) => tag.Trim().Replace('_', '-').ToLowerInvariant();
 
-    /// <summary>A first line <c>// solution</c>, perhaps after <c>#!</c> lines.</summary>
-    [GeneratedRegex(@"\A(\s|#!.*\n)*//\s*solution\b", RegexOptions.IgnoreCase)]
+    /// <summary>A first line <c>// solution</c>, or Quarto's tag, perhaps after <c>#!</c> lines.</summary>
+    [GeneratedRegex(@"\A(\s|#!.*\n|//\|.*\n)*//(\s*|\|\s*tags:.*\b)solution\b", RegexOptions.IgnoreCase)]
     private static partial Regex SolutionLineRegex();
 }

@@ -193,7 +193,7 @@ internal static partial class NotebookJson
             IsSourceHidden = IsSet("jupyter", "source_hidden") && !cell.IsCodeFolded,
             IsOutputHidden = IsSet("jupyter", "outputs_hidden") && !cell.HasTag(CellTag.FoldingOutput),
             IsSpeakerNote = AsString(GetMember(GetMember(metadata, "slideshow"), "slide_type")) == "notes",
-            IsGradedAnswer = IsSet("nbgrader", "solution"),
+            IsGradedAnswer = IsSet("nbgrader", "solution") && !GraderStubRegex().IsMatch(source),
         };
 
         bool IsSet(string owner, string name) =>
@@ -252,6 +252,9 @@ internal static partial class NotebookJson
 
     private static int? AsInt(JsonNode? node) =>
         node is JsonValue value && value.TryGetValue<int>(out var number) ? number : null;
+
+    [GeneratedRegex("YOUR (CODE|ANSWER) HERE")]
+    private static partial Regex GraderStubRegex();
 
     [GeneratedRegex("^[A-Za-z0-9_-]{1,64}$")]
     private static partial Regex IdPattern();

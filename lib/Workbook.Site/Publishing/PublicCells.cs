@@ -35,7 +35,7 @@ internal sealed record PublicCells(IReadOnlyList<Cell> Cells, int WithheldSoluti
             var shown = ReferenceEquals(cell, firstText) ? WithoutFrontMatter(cell, course.LabelOf(file)) : cell;
             if (IsWithheld(cell) || IsRemoved(cell)) return new Cell(cell.Id, cell.Kind, Source: "", Tags: []);
 
-            if (shown.Kind != CellKind.Code) shown = shown with { Source = SpeakerNotes.Remove(shown.Source) };
+            if (shown.Kind != CellKind.Code) shown = shown with { Source = HiddenText.Remove(shown.Source) };
             if (SolutionMarks.FindHiddenTests(shown.Source) is { } testLine)
                 throw CreateError(cell, testLine, "hidden tests; publish the students' version of the assignment");
             if (course.Policy.PublishesSolutionsIn(path)) return shown;

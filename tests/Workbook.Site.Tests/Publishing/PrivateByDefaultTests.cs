@@ -109,6 +109,12 @@ public sealed class PrivateByDefaultTests : IDisposable
     [InlineData("markdown", "Plugh\n\n::: notes\nXyzzy", "{}")]
     [InlineData("markdown", "<aside class='notes'>\n\nXyzzy\n\n</aside>\n\nPlugh", "{}")]
     [InlineData("markdown", "```\n::: notes\n```\n\n`<aside class=notes>` Plugh", "{}")]
+    [InlineData("markdown", "::: {.content-hidden}\nXyzzy\n:::", "{}")]
+    [InlineData("markdown", "::: {.content-hidden when-format=\"pdf\"}\nPlugh\n:::", "{}")]
+    [InlineData("markdown", "::: {.content-visible when-profile=\"staff\"}\nXyzzy\n:::", "{}")]
+    [InlineData("markdown", "+++ {\"tags\": [\"remove-cell\"]}\n\nXyzzy\n\n+++\n\nPlugh", "{}")]
+    [InlineData("markdown", "% Xyzzy\n\n```{note}\n% Plugh\n```", "{}")]
+    [InlineData("markdown", "[//]: # (Xyzzy)\n\n% Plugh", "{}")]
     [InlineData("raw", "---\ntitle: Plugh\ngrader: Xyzzy\n---", "{}")]
     public async Task Removed_texts_and_speakers_notes_are_nowhere(string kind, string source, string metadata)
     {
@@ -200,6 +206,34 @@ public sealed class PrivateByDefaultTests : IDisposable
         Assert.Empty(await FindAsync(result, Secret));
         Assert.Contains("data/sheet.csv", result.PublishedFiles);
         Assert.Contains(result.Notes, note => note.Contains(name));
+    }
+
+    [Fact]
+    public async Task A_folder_publishes_none_of_the_files_that_Windows_hides()
+    {
+        Write("course.yml", "pages: [sheet]\nfiles: [data]");
+        foreach (var name in new[] { "Thumbs.db", "desktop.ini", "~$Marks.xlsx" }) Write($"data/{name}", Secret);
+
+        Assert.Empty(await FindAsync(await RenderAsync(), Secret));
+    }
+
+    [Theory]
+    [InlineData("code", "//| echo: true\n//| tags: [solution]\nXyzzy")]
+    [InlineData("markdown", "```{code-cell}\n:tags: [solution]\nXyzzy\n```")]
+    [InlineData("markdown", "```{solution} one\nXyzzy\n```")]
+    public async Task A_solution_in_another_tools_markup_is_private(string kind, string source)
+    {
+        WriteSheet(Cell(kind, source));
+
+        Assert.Empty(await FindAsync(await RenderAsync(), Secret));
+    }
+
+    [Fact]
+    public async Task The_students_version_of_a_graded_assignment_is_a_page()
+    {
+        WriteSheet(Cell("code", "// YOUR CODE HERE", """{ "nbgrader": { "solution": true } }"""));
+
+        Assert.Empty((await RenderAsync()).Failures);
     }
 
     [Fact]

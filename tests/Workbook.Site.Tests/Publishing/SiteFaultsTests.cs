@@ -188,7 +188,13 @@ public sealed partial class SiteFaultsTests : IDisposable
         Assert.All(names, name => Assert.Contains("# Before", _repository.ReadSite(name + ".ipynb")));
     }
 
-    private string InNotebooks(string name) => Path.Combine(_repository.Root, "notebooks", name);
+    /// <summary>The place of one of our lectures, where the test then puts something else.</summary>
+    private string InNotebooks(string name)
+    {
+        var file = _repository.Write($"notebooks/{name}", "");
+        File.Delete(file);
+        return file;
+    }
 
     [GeneratedRegex("href=\"([^\"]*)\"")]
     private static partial Regex Links();

@@ -65,7 +65,8 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         var (before, other) = (await StateAsync(one), await StateAsync(two));
         Assert.Contains($"data-version=\"{before.Version}\"", await GetAsync("01-one.html"));
 
-        _repository.Add("01-one", (Text("# One\n\nIt is another."), null), (Code("a", "2"), Ran("a")));
+        var edited = new Notebook("01-one.ipynb", [Text("# One\n\nIt is another."), Code("a", "2")]);
+        _repository.WriteAsReader("notebooks/01-one.ipynb", NotebookFile.Format(edited));
         var result = await NextAsync();
 
         Assert.Equal("01-one", Assert.Single(result.Result!.Notebooks).Name);

@@ -23,7 +23,12 @@ internal static partial class SolutionMarks
     {
         foreach (Match mark in SolutionRegex().Matches(markdown))
         {
-            var closing = mark.Value[0] switch { '<' => "</details>", '/' => "\n```", _ => null };
+            var closing = mark.Value switch
+            {
+                ['<', ..] => "</details>",
+                ['/', ..] => "\n```",
+                _ => null,
+            };
             var end = closing is null ? -1 : markdown.IndexOf(closing, mark.Index, StringComparison.OrdinalIgnoreCase);
             yield return new SourceSpan(mark.Index, end < 0 ? markdown.Length : end);
         }
@@ -42,6 +47,7 @@ internal static partial class SolutionMarks
         | //(?<=(\A|(```|~~~).*\n)\s*//)[ \t]*solution\b    # the start of a file or a code block
         | <summary>(\s|<\w+>)*solutions?[\s:.]*<            # a fold
         | ^(:::|```)[:`]*[ \t]*\{[.]?solution\b             # Quarto and MyST
+        | ^(:|//\||//[ ]?%%|[+]{3}).*\btags\b.*\bsolution\b # a tag in MyST, Quarto or Jupytext
         """,
         RegexOptions.IgnoreCase | RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex SolutionRegex();

@@ -45,6 +45,7 @@ public sealed partial class RunningCellsTests
         Assert.Contains("To publish one", await RunAsync("computed"));
         Assert.Contains("Error in an earlier cell", await RunAsync("blocked"));
         Assert.Equal("6", (await RunAsync("free")).Trim());
+        Assert.DoesNotContain("files:", await open.Page.Locator("#cell-free").InnerTextAsync());
 
         // None of an instructor's cells starts by itself.
         await new CellOnPage(open.Page, "read").ReplaceAsync("=5", "=3");
@@ -65,7 +66,7 @@ public sealed partial class RunningCellsTests
 
     private static async Task<string> RenderOwnCourseAsync(string course)
     {
-        Write("course.yml", "files: [week-*/data/in.txt]");
+        Write("course.yml", "pages: [week-1/n, week-2/n]\nfiles: [week-*/data/in.txt, shared.cs, more.csx]");
         Write("week-1/data/in.txt", "week 1");
         Write("week-2/data/in.txt", "week 2");
         Write("week-2/data/5.txt", "five");
