@@ -61,9 +61,6 @@ internal sealed record PublishingPolicy(WorkbookFiles WorkbookFiles, string Cour
     /// <summary>Whether a page may show a solution that is a cell of its own.</summary>
     public bool Publishes(string path, Cell solution) => Solutions ?? WorkbookFiles.HasSolution(path, solution);
 
-    /// <summary>Whether a file may be published with a solution somewhere inside it.</summary>
-    public bool PublishesSolutionsIn(string path) => Solutions ?? WorkbookFiles.Contains(path);
-
     /// <summary>One sentence that says how many solutions are left out; none if there are none.</summary>
     public IEnumerable<string> DescribeWithheld(int count)
     {

@@ -73,7 +73,15 @@ internal sealed class NamedFiles
         var isNew = _scripts.Add(script.FullName);
 
         // A pipe has the length 0, and might be read forever.
-        if (isNew && script.Length > 0) AddCode(File.ReadAllText(path), script.DirectoryName!);
+        if (!isNew || script.Length == 0) return;
+        try
+        {
+            AddCode(File.ReadAllText(path), script.DirectoryName!);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The cell that loads it reports the reason.
+        }
     }
 
     private IEnumerable<string> FindPaths(string text)

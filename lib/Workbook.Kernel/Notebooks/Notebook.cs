@@ -70,6 +70,9 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
     /// <summary>Whether its slide type says that it is only for the speaker.</summary>
     internal bool IsSpeakerNote { get; init; }
 
+    /// <summary>Whether it is empty because a render keeps its text private.</summary>
+    internal bool IsWithheld { get; init; }
+
     /// <summary>Whether nbgrader has marked it as an answer, and has not yet put its stub there.</summary>
     internal bool IsGradedAnswer { get; init; }
 

@@ -253,7 +253,7 @@ internal static partial class NotebookJson
     private static int? AsInt(JsonNode? node) =>
         node is JsonValue value && value.TryGetValue<int>(out var number) ? number : null;
 
-    [GeneratedRegex("YOUR (CODE|ANSWER) HERE")]
+    [GeneratedRegex(@"YOUR CODE HERE.*\n\s*(throw|raise)\b|\A\s*YOUR ANSWER HERE\s*\z")]
     private static partial Regex GraderStubRegex();
 
     [GeneratedRegex("^[A-Za-z0-9_-]{1,64}$")]

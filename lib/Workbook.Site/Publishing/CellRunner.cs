@@ -46,7 +46,8 @@ internal sealed class CellRunner(Course course, RunOptions limits, RunNotebook r
     /// </summary>
     public static List<string> DescribeFailures(NotebookText text, NotebookRun run) =>
         [.. run.Cells.Index().Where(cell => cell.Item.Outcome == CellOutcome.Failed)
-            .Select(cell => $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)}")];
+            .Select(cell => $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)}"
+                + DescribeWithheldCode(text.Read(), cell.Item))];
 
     /// <summary>One sentence per missing dataset, and one each for a missing package or language.</summary>
     public static List<string> DescribeWarnings(NotebookText text, NotebookRun run) =>
@@ -63,7 +64,8 @@ internal sealed class CellRunner(Course course, RunOptions limits, RunNotebook r
     private static IEnumerable<string> FindSkippedCells(NotebookText text, NotebookRun run) =>
         from cell in run.Cells.Index()
         where cell.Item is { Outcome: CellOutcome.Skipped, RecordedOn: null }
-        select $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)} Try again with --no-cache.";
+        select $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)}"
+            + (text.HasAuthorCode ? "" : " Try again with --no-cache.");
 
     /// <summary>An author who only wants to show such code says so with a tag.</summary>
     private static IEnumerable<string> FindOtherLanguages(NotebookText text)
@@ -75,6 +77,14 @@ internal sealed class CellRunner(Course course, RunOptions limits, RunNotebook r
 
         yield return $"{text.Label}: {Plural.Of(count, "cell")} did not run, because only C# runs here; "
             + $"to show code without its results, give its cell the tag “{CellTag.SkipExecution}”.";
+    }
+
+    private static string DescribeWithheldCode(Notebook notebook, CellRun failedCell)
+    {
+        var cellsAbove = notebook.Cells.TakeWhile(cell => cell.Id != failedCell.CellId);
+        return cellsAbove.Any(cell => cell is { IsWithheld: true, Kind: CellKind.Code })
+            ? " It may need the code of a solution or a speaker's note above it, which is left out."
+            : "";
     }
 
     private static string DescribeReason(CellRun cell)

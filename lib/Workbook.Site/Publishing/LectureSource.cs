@@ -124,7 +124,12 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         var lecture = CreatePending(text) with { FromCache = true, KeepsPage = true };
         // A server keeps the page of a half-saved file, but that page was not made from this text.
         if (new PublishedFacts(course).Read(folder.Path, text) is not { } facts)
+        {
+            // Its data may have changed meanwhile, so it must run when it can be read again.
+            if (!options.ReusesLastRuns) _runs.ForgetLast(text.File);
             return lecture with { SourceHash = "" };
+        }
+
         return lecture with { Facts = facts.Facts, Mentions = facts.Mentions, RunWarnings = facts.RunWarnings ?? [] };
     }
 

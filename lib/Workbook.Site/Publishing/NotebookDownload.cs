@@ -28,7 +28,7 @@ internal static class NotebookDownload
         var nodes = root["cells"]!.AsArray();
         foreach (var (index, cell) in publicCells.Index().Reverse())
         {
-            if (cell.Source.Length == 0) nodes.RemoveAt(index);
+            if (cell.IsWithheld) nodes.RemoveAt(index);
             else Clean(nodes[index]!.AsObject(), cell);
         }
 
@@ -44,11 +44,10 @@ internal static class NotebookDownload
         {
             node["outputs"] = new JsonArray();
             node["execution_count"] = null;
-            return;
         }
 
         var text = cell.Kind == CellKind.Markdown ? HtmlComments.Remove(cell.Source) : cell.Source;
-        node["cell_type"] = cell.Kind == CellKind.Markdown ? "markdown" : "raw";
+        node["cell_type"] = cell.Kind.ToString().ToLowerInvariant();
         node["source"] = CanonicalNotebook.ToLines(text);
 
         // A pasted picture goes with its last mention.

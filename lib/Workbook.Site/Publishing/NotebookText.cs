@@ -36,8 +36,9 @@ internal sealed class NotebookText
 
     public bool IsMarkdown => NotebookFile.IsMarkdown(File);
 
-    /// <summary>The hash of the file; empty if it can't be opened.</summary>
-    public string Hash => field ??= ReadOr("", () => Convert.ToHexStringLower(SHA256.HashData(_bytes.Value)));
+    /// <summary>Changes with the file, and with the code that it loads. Empty if it can't be opened.</summary>
+    public string Hash => field ??=
+        ReadOr("", () => Convert.ToHexStringLower(SHA256.HashData(_bytes.Value))) + ReadOr("", StampLoadedCode);
 
     /// <inheritdoc cref="PublicCells.WithheldSolutions"/>
     public int WithheldSolutions => ReadOr(0, () => _publicCells.Value.WithheldSolutions);
@@ -85,6 +86,16 @@ internal sealed class NotebookText
             // Its page reports the reason.
             return valueIfUnreadable;
         }
+    }
+
+    private string StampLoadedCode()
+    {
+        if (!HasAuthorCode) return "";
+
+        var named = new NamedFiles(Read());
+        return string.Concat(
+            from path in named.Scripts.Concat(named.Libraries.Where(library => !LibraryFiles.IsWorkbook(library)))
+            select $" {System.IO.File.GetLastWriteTimeUtc(path).Ticks}");
     }
 
     private string ReadRawText()

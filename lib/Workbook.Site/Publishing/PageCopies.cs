@@ -6,30 +6,42 @@ namespace Workbook.Site.Publishing;
 /// Recognizes the copies of pages that editors, exporters and people leave in a folder. They have
 /// all that the page withholds, so a listed folder or pattern must not publish them.
 /// </summary>
-internal static partial class PageCopies
+internal sealed partial class PageCopies(Course course)
 {
+    private readonly HashSet<string> _stems = [.. course.Texts.Select(StemOf)];
+
+    private readonly HashSet<string> _privateStems =
+        [.. course.Texts.Except(course.Pages.Select(page => page.File)).Select(StemOf)];
+
+    private readonly ILookup<long, string> _textsByLength = course.Texts.ToLookup(LengthOf);
+
     /// <summary>Whether a file is a backup, an export or an exact copy of one of the course's texts.</summary>
-    public static bool IsCopy(Course course, string file)
+    public bool IsCopy(string file)
     {
         var name = Path.GetFileName(file);
         if (BackupRegex().IsMatch(name)) return true;
+        if (ExportRegex().IsMatch(name) && _stems.Contains(StemOf(file))) return true;
 
-        var stem = Path.GetFileNameWithoutExtension(name);
-        var isExport = ExportRegex().IsMatch(name);
-        return course.Texts.Any(text =>
-            (isExport && stem.Equals(Path.GetFileNameWithoutExtension(text), StringComparison.OrdinalIgnoreCase))
-            || HaveSameBytes(text, file));
+        // A text file with the name of a listed page is far more often that page's data.
+        if (name.EndsWith(".txt", StringComparison.OrdinalIgnoreCase) && _privateStems.Contains(StemOf(file)))
+            return true;
+
+        // A pipe has the length 0, and might be read forever.
+        var length = LengthOf(file);
+        return length > 0 && _textsByLength[length].Any(text => HaveSameBytes(text, file));
     }
+
+    /// <summary>A file's name without its extension, and without what a copy adds to it.</summary>
+    private static string StemOf(string file) =>
+        AdditionsRegex().Replace(Path.GetFileNameWithoutExtension(file).ToLowerInvariant(), "");
+
+    private static long LengthOf(string file) => new FileInfo(file) is { Exists: true } info ? info.Length : 0;
 
     private static bool HaveSameBytes(string first, string second)
     {
         try
         {
-            // A pipe has the length 0, and might be read forever.
-            var length = new FileInfo(first).Length;
-            return length > 0
-                && length == new FileInfo(second).Length
-                && File.ReadAllBytes(first).AsSpan().SequenceEqual(File.ReadAllBytes(second));
+            return File.ReadAllBytes(first).AsSpan().SequenceEqual(File.ReadAllBytes(second));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -45,6 +57,9 @@ internal static partial class PageCopies
     private static partial Regex BackupRegex();
 
     /// <summary>The formats into which nbconvert, Jupytext, Quarto and Pandoc turn a page.</summary>
-    [GeneratedRegex(@"\.(html?|pdf|tex|docx|odt|pptx|csx?|py)$", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\.(html?|pdf|tex|docx?|odt|rtf|epub|pptx|csx?|py)$", RegexOptions.IgnoreCase)]
     private static partial Regex ExportRegex();
+
+    [GeneratedRegex(@"^[_.]+|(\.[a-z]+|[ _-]*(\(\d+\)|\(?copy ?\d*\)?)|[ _-]+old)+$")]
+    private static partial Regex AdditionsRegex();
 }

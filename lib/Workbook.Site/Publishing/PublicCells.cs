@@ -33,12 +33,20 @@ internal sealed record PublicCells(IReadOnlyList<Cell> Cells, int WithheldSoluti
         {
             // Even a removed cell can say that the page is a draft.
             var shown = ReferenceEquals(cell, firstText) ? WithoutFrontMatter(cell, course.LabelOf(file)) : cell;
-            if (IsWithheld(cell) || IsRemoved(cell)) return new Cell(cell.Id, cell.Kind, Source: "", Tags: []);
+            if (IsWithheld(cell) || IsRemoved(cell))
+                return new Cell(cell.Id, cell.Kind, Source: "", Tags: []) { IsWithheld = true };
 
-            if (shown.Kind != CellKind.Code) shown = shown with { Source = HiddenText.Remove(shown.Source) };
+            if (shown.Kind != CellKind.Code || shown.Language == "html")
+            {
+                var hiddenText = new HiddenText(shown.Source);
+                if (hiddenText.FindEndlessPart() is { } line)
+                    throw CreateError(cell, line, "a hidden block that has no end; close it on a line of its own");
+                shown = shown with { Source = hiddenText.Remove() };
+            }
+
             if (SolutionMarks.FindHiddenTests(shown.Source) is { } testLine)
                 throw CreateError(cell, testLine, "hidden tests; publish the students' version of the assignment");
-            if (course.Policy.PublishesSolutionsIn(path)) return shown;
+            if (course.Policy.Solutions == true || cell.IsSolution) return shown;
 
             var solutionLine = cell.IsGradedAnswer ? 1 : SolutionMarks.FindLine(shown.Source);
             if (solutionLine is null) return shown;

@@ -52,7 +52,7 @@ internal sealed class PublishedFacts(Course course)
     /// <summary>Keeps the facts of a site whose pages are complete.</summary>
     public void Save(string site, IEnumerable<RenderedLecture> lectures)
     {
-        foreach (var lecture in lectures.Where(lecture => lecture.Failures.Count == 0))
+        foreach (var lecture in lectures)
         {
             var facts = new LectureFacts(lecture.Facts, lecture.Mentions, lecture.RunWarnings);
             var json = JsonSerializer.Serialize(facts, CacheJson.Default.LectureFacts);

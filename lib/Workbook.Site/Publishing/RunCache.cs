@@ -61,7 +61,7 @@ internal sealed class RunCache(ContentCache cache, bool acceptsSamples)
         return TextHash.Of(entry);
     }
 
-    /// <summary>Forgets that run, because a newer one has begun.</summary>
+    /// <summary>Forgets that run, because it is out of date.</summary>
     public void ForgetLast(string file) => cache.Write(LastRunsKind, TextHash.Of(file), "");
 
     private static string Serialize(NotebookRun run) => JsonSerializer.Serialize(run, CacheJson.Default.NotebookRun);

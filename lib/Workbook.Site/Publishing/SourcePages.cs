@@ -32,7 +32,7 @@ internal sealed partial class SourcePages(PageLayout layout)
     /// <summary>Finds the links of a page that has been laid out.</summary>
     public void AddLinksFrom(LectureCard card, string html)
     {
-        foreach (var path in FindLinkedSources(html).Where(IsSource))
+        foreach (var path in FindLinkedSources(html).Where(path => _usersByPath.ContainsKey(path) || IsSource(path)))
         {
             AddFile(path);
             _usersByPath[path][card.Name] = card;

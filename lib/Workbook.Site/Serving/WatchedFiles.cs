@@ -22,7 +22,7 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
     private const int RendersToSettle = 3;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, string> _hashesOfWrittenData = [];
+    private readonly Dictionary<string, (Stamp Stamp, string Hash)> _writtenData = [];
     private HashSet<Stamp> _fileStamps = [];
     private IReadOnlyList<string> _linkedFiles = [];
     private HashSet<Stamp> _dataStamps = [];
@@ -46,10 +46,9 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
         {
             _isDataPaused = false;
             var stamps = StampData().ToHashSet();
-            var writtenFiles = stamps.Except(_dataStamps).Select(stamp => stamp.File).ToList();
-            var rewrittenFiles = writtenFiles.Where(HasSameBytesAgain).ToHashSet();
-            _dataStamps.RemoveWhere(stamp => rewrittenFiles.Contains(stamp.File));
-            _dataStamps.UnionWith(stamps.Where(stamp => rewrittenFiles.Contains(stamp.File)));
+            var rewrites = stamps.Except(_dataStamps).Where(HasSameBytesAgain).ToDictionary(stamp => stamp.File);
+            _dataStamps.RemoveWhere(stamp => rewrites.ContainsKey(stamp.File));
+            _dataStamps.UnionWith(rewrites.Values);
             _unsettledRenders = _dataStamps.SetEquals(stamps) ? 0 : _unsettledRenders + 1;
             return _unsettledRenders < RendersToSettle ? null : TakeDataChanges().FirstOrDefault();
         }
@@ -109,17 +108,17 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
         return files;
     }
 
-    /// <summary>Whether a render has left a file as the last render that wrote it did.</summary>
-    private bool HasSameBytesAgain(string file)
+    /// <summary>Whether a render has found a file as an earlier render wrote it, and left it so.</summary>
+    private bool HasSameBytesAgain(Stamp stamp)
     {
         try
         {
             // A pipe has the length 0, and might be read forever.
-            using var stream = new FileInfo(file).Length == 0 ? Stream.Null : File.OpenRead(file);
+            using var stream = stamp.Length == 0 ? Stream.Null : File.OpenRead(stamp.File);
             var hash = Convert.ToHexString(SHA256.HashData(stream));
-            var isSame = _hashesOfWrittenData.GetValueOrDefault(file) == hash;
-            _hashesOfWrittenData[file] = hash;
-            return isSame;
+            var (oldStamp, oldHash) = _writtenData.GetValueOrDefault(stamp.File);
+            _writtenData[stamp.File] = (stamp, hash);
+            return hash == oldHash && _dataStamps.Contains(oldStamp);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

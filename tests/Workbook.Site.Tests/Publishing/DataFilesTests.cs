@@ -81,6 +81,41 @@ public sealed class DataFilesTests : IDisposable
     }
 
     [Fact]
+    public async Task Only_runs_a_page_whose_script_has_changed()
+    {
+        Write("course.yml", "pages: [count, other]");
+        Write("other.dib", "#load \"a.csx\"");
+        File.SetLastWriteTimeUtc(Write("a.csx", "1"), DateTime.UnixEpoch);
+        await RenderAsync(_ => "Xyzzy");
+        Write("a.csx", "2");
+
+        var result = await RenderAsync(_ => "Plugh", "count");
+
+        Assert.Empty(SiteBytes.FindFiles(result.Site, "Xyzzy"));
+    }
+
+    [Fact, Slow]
+    public async Task The_server_runs_a_notebook_whose_data_changed_while_it_was_unreadable()
+    {
+        Write("course.yml", "pages: [count, a.md]");
+        Write("a.md", "# A");
+        var runs = 0;
+        await using var server = await ServeAsync(() => runs++);
+        await SaveAsync("count.dib", "#!meta\n{\n#!csharp\n1");
+        await SaveAsync("a.txt", "new");
+
+        await SaveAsync("count.dib", "Count(\"books/*.txt\")");
+
+        Assert.Equal(2, runs);
+
+        Task SaveAsync(string file, string text)
+        {
+            File.Move(Write(".new", text), Path.Combine(_folder, file), overwrite: true);
+            return ReadNewsAsync();
+        }
+    }
+
+    [Fact]
     public async Task Only_never_brings_back_the_results_of_an_older_run()
     {
         Write("course.yml", "pages: [count, other]");

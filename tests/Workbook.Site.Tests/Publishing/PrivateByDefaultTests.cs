@@ -106,7 +106,10 @@ public sealed class PrivateByDefaultTests : IDisposable
     [InlineData("markdown", "Xyzzy ![a](key.png)", """{ "slideshow": { "slide_type": "notes" } }""")]
     [InlineData("code", "Xyzzy", """{ "slideshow": { "slide_type": "notes" } }""")]
     [InlineData("markdown", "::: {.notes}\n::: inner\nXyzzy\n:::\nXyzzy\n:::\n\nPlugh", "{}")]
-    [InlineData("markdown", "Plugh\n\n::: notes\nXyzzy", "{}")]
+    [InlineData("markdown", "> ::: notes\n> Xyzzy\n> :::\n\n::: {.notes-for-students}\nPlugh\n:::", "{}")]
+    [InlineData("markdown", "<div class=\"notes\"><div></div><!-- </div> -->Xyzzy</div>\n\nPlugh", "{}")]
+    [InlineData("markdown", "<!-- <aside class=notes> -->\n\n<aside class='margin-notes'>Plugh</aside>", "{}")]
+    [InlineData("code", "#!html\n<aside class='notes'>Xyzzy</aside>Plugh", "{}")]
     [InlineData("markdown", "<aside class='notes'>\n\nXyzzy\n\n</aside>\n\nPlugh", "{}")]
     [InlineData("markdown", "```\n::: notes\n```\n\n`<aside class=notes>` Plugh", "{}")]
     [InlineData("markdown", "::: {.content-hidden}\nXyzzy\n:::", "{}")]
@@ -127,6 +130,37 @@ public sealed class PrivateByDefaultTests : IDisposable
         Assert.Empty(result.Failures);
         Assert.Empty(await FindAsync(result, Secret));
         Assert.Equal(source.Contains("Plugh"), (await FindAsync(result, "Plugh")).Contains("sheet.html"));
+    }
+
+    [Fact]
+    public async Task A_note_without_an_end_is_refused_with_its_line()
+    {
+        WriteSheet(Cell("markdown", $"# Sheet\n::: notes\n{Secret} :::\n\n## More"));
+
+        var result = await RenderAsync();
+
+        Assert.Contains("line 2", Assert.Single(result.Failures));
+        Assert.Empty(await FindAsync(result, Secret));
+    }
+
+    [Fact]
+    public async Task A_download_keeps_the_authors_empty_cells()
+    {
+        WriteSheet(Cell("code", ""), Cell("code", "// Solution"));
+
+        Assert.Single(NotebookFile.Read(Path.Combine((await RenderAsync()).Site, "sheet.ipynb")).Cells);
+    }
+
+    [Fact]
+    public async Task In_a_clone_a_marked_solution_is_private_wherever_it_is()
+    {
+        var marked = $"// BEGIN SOLUTION\n{Secret}";
+        _clone.WriteAsReader("notebooks/05-raft.ipynb", NotebookFile.Format(new Notebook("a", [Code("a", marked)])));
+        _clone.WriteAsReader("lib/Workbook/Mine.cs", marked);
+        _clone.WriteAsReader("notebooks/mine.md", "[a](../lib/Workbook/Mine.cs)");
+        _clone.WriteAsReader("notebooks/course.yml", "pages: [05-raft, mine]");
+
+        Assert.Empty(await FindAsync(await RenderAsync(_clone.Root), Secret));
     }
 
     [Fact]
@@ -191,6 +225,10 @@ public sealed class PrivateByDefaultTests : IDisposable
     [InlineData("exam.md (copy)")]
     [InlineData("exam.bak")]
     [InlineData("exam.html")]
+    [InlineData("exam (1).pdf")]
+    [InlineData("Exam - Copy.docx")]
+    [InlineData("exam.txt")]
+    [InlineData("sheet.slides.html")]
     [InlineData("sheet.pdf")]
     [InlineData("sheet.cs")]
     [InlineData("renamed.txt")]
@@ -221,9 +259,12 @@ public sealed class PrivateByDefaultTests : IDisposable
     [InlineData("code", "//| echo: true\n//| tags: [solution]\nXyzzy")]
     [InlineData("markdown", "```{code-cell}\n:tags: [solution]\nXyzzy\n```")]
     [InlineData("markdown", "```{solution} one\nXyzzy\n```")]
-    public async Task A_solution_in_another_tools_markup_is_private(string kind, string source)
+    [InlineData("markdown", "::: solution\nXyzzy\n:::")]
+    [InlineData("markdown", "::: {#sol-one}\nXyzzy\n:::")]
+    [InlineData("code", "// YOUR CODE HERE\nXyzzy", """{ "nbgrader": { "solution": true } }""")]
+    public async Task A_solution_in_another_tools_markup_is_private(string kind, string source, string metadata = "{}")
     {
-        WriteSheet(Cell(kind, source));
+        WriteSheet(Cell(kind, source, metadata));
 
         Assert.Empty(await FindAsync(await RenderAsync(), Secret));
     }
@@ -231,7 +272,7 @@ public sealed class PrivateByDefaultTests : IDisposable
     [Fact]
     public async Task The_students_version_of_a_graded_assignment_is_a_page()
     {
-        WriteSheet(Cell("code", "// YOUR CODE HERE", """{ "nbgrader": { "solution": true } }"""));
+        WriteSheet(Cell("code", "// YOUR CODE HERE\nthrow null;", """{ "nbgrader": { "solution": true } }"""));
 
         Assert.Empty((await RenderAsync()).Failures);
     }

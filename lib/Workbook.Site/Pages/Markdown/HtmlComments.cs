@@ -34,7 +34,8 @@ internal static class HtmlComments
         return null;
     }
 
-    private static IEnumerable<SourceSpan> Find(MarkdownDocument document, string markdown)
+    /// <summary>The places of a text's comments.</summary>
+    public static IEnumerable<SourceSpan> Find(MarkdownDocument document, string markdown)
     {
         var start = markdown.IndexOf(StartMark, StringComparison.Ordinal);
         while (start >= 0)

@@ -46,7 +46,8 @@ internal static partial class SolutionMarks
         | //[ \t]*solution[ \t\r:.]*$                       # the word alone, in any comment
         | //(?<=(\A|(```|~~~).*\n)\s*//)[ \t]*solution\b    # the start of a file or a code block
         | <summary>(\s|<\w+>)*solutions?[\s:.]*<            # a fold
-        | ^(:::|```)[:`]*[ \t]*\{[.]?solution\b             # Quarto and MyST
+        | ^```+[ ]*\{solution\b                             # MyST
+        | ^[ \t>*-]*:::+[ \t]*(\{[.]?|\{\#(?=sol-))?sol(ution)?\b # Pandoc and Quarto
         | ^(:|//\||//[ ]?%%|[+]{3}).*\btags\b.*\bsolution\b # a tag in MyST, Quarto or Jupytext
         """,
         RegexOptions.IgnoreCase | RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace)]
