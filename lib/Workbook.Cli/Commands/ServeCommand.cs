@@ -12,6 +12,7 @@ namespace Workbook.Cli.Commands;
 internal static class ServeCommand
 {
     private static readonly CourseArgument Course = new(acceptsFile: false);
+    private static readonly LimitOptions Limits = new();
 
     internal static Command Create()
     {
@@ -38,6 +39,7 @@ internal static class ServeCommand
             output,
             open,
         };
+        Limits.AddTo(command);
         command.SetAction((parsed, cancellationToken) => ServeAsync(
             parsed,
             parsed.GetValue(port),
@@ -56,7 +58,7 @@ internal static class ServeCommand
             // Drafts and failures must not get into the site that an instructor publishes.
             var isInstructorCourse = renderOptions.Home is not null;
             var previewFolder = isInstructorCourse ? Path.Combine(renderOptions.Root, ".workbook", "preview") : null;
-            renderOptions = renderOptions with { Output = output ?? previewFolder };
+            renderOptions = renderOptions with { Output = output ?? previewFolder, Limits = Limits.Read(parsed) };
 
             var options = new ServeOptions { Render = renderOptions, Port = port };
             await using var server = new SiteServer(options, onRendered: PrintUpdate);

@@ -32,6 +32,19 @@ public sealed class ServeCommandTests : IDisposable
         Assert.Equal((0, ""), (program.ExitCode, await errors));
     }
 
+    [Fact]
+    public async Task A_served_cell_keeps_to_the_given_time_limit()
+    {
+        _repository.Add("01-slow", (Code("slow", "System.Threading.Thread.Sleep(50_000);"), null));
+        using var program = CommandLine.Start(_repository.Root, "", "serve", "--port", "0", "--timeout", "1s");
+
+        var firstError = await program.StandardError.ReadLineAsync();
+        program.Kill(entireProcessTree: true);
+        await program.WaitForExitAsync();
+
+        Assert.Contains("01-slow.ipynb, cell 1", firstError);
+    }
+
     [Theory]
     [InlineData("--port takes a whole number from 0 to 65535, not '70000'.", "--port", "70000")]
     [InlineData("There are no notebooks in", "--port", "0")]
