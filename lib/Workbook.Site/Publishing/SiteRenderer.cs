@@ -80,7 +80,8 @@ public sealed class SiteRenderer
                 return AddPublishedFiles(unchangedResult with { LinkedFiles = linkedFiles });
             }
 
-            if (!program.IsCompleted && RunsCells) progress?.Report(CreateBuildProgress(courseRun.CountedFiles.Count));
+            if (!program.IsCompleted && RunsCells && _program.NeedsBuild)
+                progress?.Report(CreateBuildProgress(courseRun.CountedFiles.Count));
             var scripts = new SiteScripts(await miniSearch, await program);
             var writer = new SiteWriter(folder, pageWriter, scripts);
             lectures = await writer.WriteAsync(lectures, cancellationToken);
