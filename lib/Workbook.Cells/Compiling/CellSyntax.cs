@@ -28,6 +28,11 @@ internal static class CellSyntax
     internal static IEnumerable<string> ListStrings(this CompilationUnitSyntax cell) =>
         cell.DescendantNodes().OfType<LiteralExpressionSyntax>().Select(text => text.Token.Value).OfType<string>();
 
+    /// <summary>Whether a cell asks for a package that the library does not bring.</summary>
     internal static bool HasPackage(this CompilationUnitSyntax cell) =>
-        cell.ListReferences().Any(reference => reference.StartsWith("nuget:", StringComparison.OrdinalIgnoreCase));
+        cell.ListReferences().Any(LibraryPackages.NeedsRestore);
+
+    /// <summary>Whether a <c>#r</c> line of the cell is meant to load the library.</summary>
+    internal static bool NamesLibrary(this CompilationUnitSyntax cell) =>
+        cell.ListReferences().Any(LibraryPackages.LoadsLibrary);
 }

@@ -43,14 +43,14 @@ internal static class MissingUsing
             .Take(MaxSuggestions);
     }
 
-    /// <summary>Searches only the library, because reading all of .NET's types is slow.</summary>
+    /// <summary>Skips .NET's own namespaces, because reading all their types is slow.</summary>
     private static IEnumerable<INamedTypeSymbol> FindExtensionClasses(SemanticModel model, SyntaxToken name)
     {
         if (name.Parent?.Parent is not MemberAccessExpressionSyntax access) return [];
         if (model.GetTypeInfo(access.Expression).Type is not { } receiver) return [];
         return model.Compilation.GlobalNamespace.GetNamespaceMembers()
-            .Where(space => space.Name == "Workbook")
-            .SelectMany(ListNamespaces)
+            .Where(space => space.Name is not ("System" or "Microsoft"))
+            .SelectMany(space => ListNamespaces(space).Prepend(space))
             .SelectMany(space => space.GetTypeMembers())
             .Where(type => type.IsStatic && type.MightContainExtensionMethods)
             .Where(type => type.GetMembers(name.ValueText).OfType<IMethodSymbol>().Any(ExtendsReceiver));

@@ -3,7 +3,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Workbook.Cells;
 
-/// <summary>Explains errors in code for Polyglot Notebooks, Plotly.NET 5 or version 1.4.</summary>
+/// <summary>
+/// Explains errors in code for Polyglot Notebooks, Plotly.NET 5, XPlot 3 or version 1.4.
+/// </summary>
 internal static class PolyglotAdvice
 {
     internal const string SeeGuide = "See “Differences from Polyglot Notebooks” in data/guides/studying.md.";
@@ -11,6 +13,11 @@ internal static class PolyglotAdvice
     private const string PlotlyAdvice = "The workbook has Plotly.NET 6, and most examples on the web need version 5. "
         + "Use only `using Plotly.NET.CSharp;`, begin with Chart.Line(x, y) or Chart.Column(values, keys), "
         + "and add WithLayoutStyle(new { … }) or WithTraceStyle(new { … }).";
+
+    private const string XPlotNamespace = "XPlot.Plotly";
+
+    private const string XPlotAdvice = "The workbook has XPlot 4, which has no class Graph: "
+        + $"write `using {XPlotNamespace};`, and leave out `Graph.` before names such as Bar and Scatter.";
 
     private const string FigureAdvice = "Version 1.5 has no Figure: write `using Plotly.NET.CSharp;`, and begin with "
         + "Chart.Line(x, y) or Chart.Column(values, keys).\n.github/CHANGELOG.md has the new form of each call.";
@@ -26,6 +33,8 @@ internal static class PolyglotAdvice
             return $"'{kernelName}' belongs to .NET Interactive's kernel, which cells can't reach here: "
                 + $"read input with Console.ReadLine(), and show a value with display(…).\n{SeeGuide}";
         }
+
+        if (IsAboutXPlotGraph(cell, FindFaultyName(error))) return XPlotAdvice;
 
         // For these two, `using Plotly.NET;` would only lead to another error.
         var unknownName = CompilerErrors.IsUnknownName(error) ? FindFaultyName(error)?.Identifier.Text : null;
@@ -75,6 +84,18 @@ internal static class PolyglotAdvice
         QualifiedNameSyntax qualified when qualified.Right == name => qualified.Left,
         _ => null,
     };
+
+    /// <summary>Before version 4, XPlot had its traces and their parts in a class Graph.</summary>
+    private static bool IsAboutXPlotGraph(Compilation cell, SimpleNameSyntax? name)
+    {
+        // If another library has a Graph, the error is at the name after it.
+        var graph = name?.Identifier.Text == "Graph" ? name.Identifier : FindQualifier(name)?.GetLastToken();
+        if (graph is not { Text: "Graph" } token) return false;
+        if (FindQualifier(token.Parent as SimpleNameSyntax)?.ToString() == XPlotNamespace) return true;
+
+        var dot = token.GetNextToken();
+        return dot.Text == "." && cell.GetTypeByMetadataName($"{XPlotNamespace}.{dot.GetNextToken()}") is not null;
+    }
 
     private static bool IsAboutPlotly(SemanticModel model, SimpleNameSyntax name)
     {

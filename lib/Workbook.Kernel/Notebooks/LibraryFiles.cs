@@ -12,7 +12,7 @@ namespace Workbook.Kernel.Notebooks;
 internal static class LibraryFiles
 {
     /// <summary>The assembly name of the workbook's library.</summary>
-    internal const string Workbook = "Workbook";
+    internal const string Workbook = LibraryPackages.Library;
 
     internal static bool IsWorkbook(string? file) =>
         string.Equals(Path.GetFileName(file), $"{Workbook}.dll", StringComparison.OrdinalIgnoreCase);
@@ -25,9 +25,13 @@ internal static class LibraryFiles
     internal static IEnumerable<string> FindReferencedFiles(string source, string folder) =>
         ListReferencedFiles(CellSyntax.Parse(source), folder).Where(File.Exists);
 
-    /// <summary>The full paths that a cell names with <c>#r</c>, also of missing files.</summary>
+    /// <summary>
+    /// The full paths that a cell names with <c>#r</c>, also of missing files. A package that the
+    /// library brings counts as the library's bare file name.
+    /// </summary>
     internal static IEnumerable<string> ListReferencedFiles(CompilationUnitSyntax cell, string folder) =>
-        from reference in cell.ListReferences()
+        from text in cell.ListReferences()
+        let reference = LibraryPackages.IsNamedBy(text) ? LibraryPackages.LibraryFile : text
         where reference.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) && !reference.Contains('\0')
         select Path.GetFullPath(reference, folder);
 

@@ -12,7 +12,7 @@ public sealed class CellPlanTests
         "var cluster = new List<int>();",
         "var other = 1;",
         "cluster.Add(7);",
-        "#r \"nuget: Plotly.NET\"\nvar chart = cluster.Count;",
+        "#r \"nuget: Npgsql\"\nvar chart = cluster.Count;",
         "cluster",
         "chart",
     ];

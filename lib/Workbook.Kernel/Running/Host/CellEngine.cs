@@ -29,6 +29,9 @@ internal sealed class CellEngine
     private ScriptOptions _options;
     private ScriptState _state;
 
+    /// <summary>The latest cell that names the library, even if it has failed.</summary>
+    private string? _cellWithLibrary;
+
     private CellEngine(InteractiveKernels kernels, NotebookReferences references, string folder, ScriptState state)
     {
         _kernels = kernels;
@@ -80,6 +83,7 @@ internal sealed class CellEngine
     internal async Task<CellEnded> RunAsync(RunCell cell, CellSink sink, CancellationToken interrupt)
     {
         var tree = Parse(cell.Source);
+        if (tree.GetCompilationUnitRoot(interrupt).NamesLibrary()) _cellWithLibrary = $"cell {cell.Number}";
         var parts = CellPart.Of(cell.Source);
         var directiveErrors = parts.Select(part => part.FindError()).OfType<ErrorOutput>().ToList();
         if (directiveErrors.Count > 0)
@@ -237,7 +241,12 @@ internal sealed class CellEngine
     {
         var tree = compilation.SyntaxTrees.Last();
         if (_skippedCells.FindReasonToSkip(errors, cell.Tags) is { } skipReason) return SkipCell(tree, skipReason);
-        var outputs = CompilerErrors.From(compilation, errors);
+        var ownErrors = errors.Where(error => !_skippedCells.IsFromFailedCell(MissingLibrary.NameAt(error)));
+        var outputs = MissingLibrary.Explain(compilation, ownErrors, CompileDraft, _cellWithLibrary) is { } explanation
+            ? [explanation]
+            : CompilerErrors.From(compilation, errors);
+        if (compilation.SyntaxTrees.Any(code => code.GetCompilationUnitRoot().NamesLibrary()))
+            _cellWithLibrary = $"cell {cell.Number}";
         // Only editors can interrupt a cell.
         var isInEditor = cell.IsInterruptible;
         if (isInEditor && FindSetupHint(compilation, errors) is { } hint) outputs = [hint, .. outputs];

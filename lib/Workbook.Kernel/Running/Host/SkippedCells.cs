@@ -30,6 +30,9 @@ internal sealed class SkippedCells
     /// <param name="declaredNames">The names that a failed cell should have declared.</param>
     internal void RememberFailure(IEnumerable<string> declaredNames) => _failedNames.UnionWith(declaredNames);
 
+    /// <summary>Whether a failed cell should have declared a name.</summary>
+    internal bool IsFromFailedCell(string name) => _failedNames.Contains(name);
+
     /// <summary>
     /// Why a cell with these errors is to be skipped, or null when the errors are its own.
     /// </summary>

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
-using Workbook.Kernel.Notebooks;
+using Workbook.Cells;
 using Workbook.Kernel.Running.Host;
 
 namespace Workbook.Kernel.Running.Packages;
@@ -14,20 +14,8 @@ internal sealed partial record PackageDirective(string Text, string Name, string
 {
     private const string Prefix = "nuget:";
 
-    /// <summary>
-    /// The library's assemblies have the names of their packages. The library also does the job of
-    /// the two <c>.Interactive</c> packages: it displays the charts.
-    /// </summary>
-    private static readonly Lazy<string[]> ShippedNames = new(() =>
-    [
-        .. LibraryFiles.WithDependencies(Path.Combine(AppContext.BaseDirectory, $"{LibraryFiles.Workbook}.dll"))
-            .Select(file => Path.GetFileNameWithoutExtension(file)),
-        "Plotly.NET.Interactive",
-        "XPlot.Plotly.Interactive",
-    ]);
-
     /// <summary>Whether the library brings this package, which then needs no restore.</summary>
-    internal bool IsShipped => ShippedNames.Value.Contains(Name, StringComparer.OrdinalIgnoreCase);
+    internal bool IsShipped => LibraryPackages.Contains(Name);
 
     /// <summary>Name and version as one would say them.</summary>
     public override string ToString() => Version is null ? Name : $"{Name} {Version}";
