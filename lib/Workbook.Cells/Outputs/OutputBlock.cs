@@ -9,8 +9,8 @@ public abstract record OutputBlock;
 /// <param name="TruncationNotice">One sentence when the page does not hold all of it.</param>
 public sealed record LinesOutput(string Kind, IReadOnlyList<string> Lines, string? TruncationNotice) : OutputBlock;
 
-/// <summary>HTML, SVG or Markdown that a value's formatter wrote.</summary>
-/// <param name="Kind"><c>html</c>, <c>svg</c> or <c>markdown</c>.</param>
+/// <summary>HTML, SVG, Markdown or TeX that a value's formatter wrote.</summary>
+/// <param name="Kind"><c>html</c>, <c>svg</c>, <c>markdown</c> or <c>latex</c>.</param>
 /// <param name="Html">The markup for the page.</param>
 public sealed record MarkupOutput(string Kind, string Html) : OutputBlock
 {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace Workbook.Cells;
@@ -8,11 +9,11 @@ namespace Workbook.Cells;
 /// </summary>
 /// <param name="ids">The ids of the page.</param>
 /// <param name="renderMarkdown">Makes HTML of Markdown.</param>
-/// <param name="withoutShared">
-/// Removes the parts of an output's HTML that its page already has; null removes nothing.
+/// <param name="fitToPage">
+/// Adapts an output's HTML or SVG to the page that shows it; null changes nothing.
 /// </param>
 internal sealed partial class OutputReader(
-    PageIds ids, Func<string, string> renderMarkdown, Func<string, string>? withoutShared = null)
+    PageIds ids, Func<string, string> renderMarkdown, Func<string, string>? fitToPage = null)
 {
     /// <summary>
     /// A page holds at most this much of one text; nobody reads more, and browsers become slow.
@@ -23,6 +24,9 @@ internal sealed partial class OutputReader(
 
     [GeneratedRegex(@"<(table|/table|tr)[\s>]", RegexOptions.IgnoreCase)]
     private static partial Regex TableTagPattern();
+
+    /// <summary>Whether any output so far is a formula in TeX.</summary>
+    public bool HasFormula { get; private set; }
 
     /// <summary>The block that shows one output.</summary>
     public OutputBlock Read(CellOutput output) => output switch
@@ -47,13 +51,10 @@ internal sealed partial class OutputReader(
                 figure.IsAnimated,
                 ToAltText(plainText, "A figure."));
         if (data.TryGetValue("text/html", out var html))
-        {
-            var pageHtml = RemoveSharedParts(WithSourcePages(html));
-            return new MarkupOutput("html", pageHtml) { Rows = CountOuterRows(html) };
-        }
-
-        if (data.TryGetValue("image/svg+xml", out var svg)) return new MarkupOutput("svg", RemoveSharedParts(svg));
+            return new MarkupOutput("html", FitToPage(html)) { Rows = CountOuterRows(html) };
+        if (data.TryGetValue("image/svg+xml", out var svg)) return new MarkupOutput("svg", FitToPage(svg));
         if (data.TryGetValue("text/markdown", out var text)) return new MarkupOutput("markdown", renderMarkdown(text));
+        if (data.TryGetValue("text/latex", out var tex)) return ReadFormula(tex);
         if (BitmapMimeTypes.FirstOrDefault(data.ContainsKey) is { } bitmap)
             return new ImageOutput($"data:{bitmap};base64,{data[bitmap]}", ToAltText(plainText, "An image."));
         if (plainText is not null) return ToLines("value", plainText);
@@ -78,15 +79,18 @@ internal sealed partial class OutputReader(
         return rowCount;
     }
 
-    /// <summary>
-    /// Turns the library's links to source files into links to the site's pages for those files.
-    /// </summary>
-    private static string WithSourcePages(string html) => SourceLinkPattern().Replace(html, "href=\"source/$1.html#");
+    /// <summary>MathJax finds formulas by their delimiters, so bare TeX gets some.</summary>
+    private MarkupOutput ReadFormula(string tex)
+    {
+        HasFormula = true;
+        var text = WebUtility.HtmlEncode(TexDelimiterPattern().IsMatch(tex) ? tex : $"$${tex}$$");
+        return new MarkupOutput("latex", $"""<span class="formula displayed">{text}</span>""");
+    }
 
-    [GeneratedRegex(@"href=""\.\./(lib/[\w./]+\.cs)#")]
-    private static partial Regex SourceLinkPattern();
+    [GeneratedRegex(@"(?<!\\)(?:\$|\\[\[(])")]
+    private static partial Regex TexDelimiterPattern();
 
-    private string RemoveSharedParts(string html) => withoutShared?.Invoke(html) ?? html;
+    private string FitToPage(string html) => fitToPage?.Invoke(html) ?? html;
 
     private static LinesOutput ToLines(string kind, string text)
     {

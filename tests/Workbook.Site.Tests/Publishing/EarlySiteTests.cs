@@ -77,7 +77,7 @@ public sealed class EarlySiteTests : IDisposable
     {
         const string source = "source/lib/Shared.cs.html";
         _repository.Write("lib/Shared.cs", "class Shared;");
-        var link = (Code("c", "1"), Ran("c", Shown(("text/html", $"<a href=\"{source}#L1\">Shared</a>"))));
+        var link = (Code("c", "1"), Ran("c", Shown(("text/html", "<a href=\"../lib/Shared.cs#L1\">Shared</a>"))));
         foreach (var name in Names[..2]) _repository.Add(name, (Text($"# Title of {name}"), null), link);
         var render = RenderAsync();
         var first = await NextAsync();

@@ -63,16 +63,16 @@ public sealed class SiteLinksTests : IDisposable
     [Fact]
     public async Task Only_the_real_tags_of_an_output_publish_a_file()
     {
-        const string key = "<img src=\"files/data/key.png\">";
+        const string key = "<img src=\"../data/key.png\">";
         _repository.Write("data/key.png", "secret");
         _repository.Write("data/a.png", "picture");
-        var html = Shown(("text/html", $"<!-- {key} -->\r\n<b>😀</b>\r\n<img\r\nsrc='files/data/a.png'>end"));
+        var html = Shown(("text/html", $"<!-- {key} -->\r\n<b>😀</b>\r\n<img\r\nsrc='../data/a.png'>end"));
         _repository.Add("01-a", (Code("a", "1"), Ran("a", new StreamOutput(false, key), html)));
 
         await _repository.RenderAsync();
 
         Assert.EndsWith("a.png", Assert.Single(Directory.GetFiles(Path.Combine(_repository.Site, "files", "data"))));
-        Assert.Matches(@"</b>\s+<img src=""files/data/a.png\?v=\w+"">end", _repository.ReadSite("01-a.html"));
+        Assert.Matches(@"</b>\s+<img [^>]*src=""files/data/a.png\?v=\w+"">end", _repository.ReadSite("01-a.html"));
     }
 
     [Fact, Slow]
@@ -100,7 +100,7 @@ public sealed class SiteLinksTests : IDisposable
         var result = await _repository.RenderAsync();
 
         Assert.Equal(2, result.Failed);
-        Assert.Equal(links.Length, result.Warnings.Count(warning => warning.Contains("the link")));
+        Assert.Equal(links.Length + 1, result.Warnings.Count(warning => warning.Contains("the link")));
         Assert.False(Directory.Exists(Path.Combine(_repository.Site, "files")));
         Assert.Contains("/etc/passwd ", _repository.ReadSite("01-a.html"));
         Assert.Contains("<p>notebooks/02-b.ipynb, cell 1 has no source; give it", _repository.ReadSite("02-b.html"));

@@ -95,13 +95,18 @@ public static partial class LectureReader
         var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols)
         {
             Library = course is null ? null : LibraryFiles.PathIn(course.WorkbookRoot),
+            OtherCode = notebook.Cells.Where(cell => cell is { Kind: CellKind.Code, WhyNotRun: not null })
+                .Select(cell => cell.Source),
         };
         var file = course?.PublicPathOf(notebook.Path) ?? "notebooks/";
         var folder = string.Join('/', file.Split('/').SkipLast(1));
         var links = new PageLinks(lectures.ToHashSet(), course) { Folder = folder };
         var markdown = new MarkdownText(ids, highlighter, links, search, words?.For(card.Name));
         var sharedParts = new SharedParts();
-        var outputs = new OutputReader(ids, text => markdown.ToHtml(text, isOutput: true), sharedParts.ExtractFrom);
+        var outputs = new OutputReader(
+            ids,
+            text => markdown.ToHtml(text, isOutput: true),
+            html => sharedParts.ExtractFrom(OutputLinks.Rewrite(html, links)));
 
         var cellsToRun = notebook.ListCellsToRun();
         var codeCells = notebook.Cells
@@ -160,7 +165,7 @@ public static partial class LectureReader
             Search = search.ToArray(),
             Mentions = markdown.Mentions,
             Links = [.. links.All.Select(link => link with { Place = TextPlace.FindLink(notebook, link.Written) })],
-            HasFormula = markdown.HasFormula,
+            HasFormula = markdown.HasFormula || outputs.HasFormula,
             Practice = PracticeCell.FindAll(shownCells),
             Tasks = LectureTasks.Of(card.Name, shownCells),
             Plan = new PagePlan(
@@ -256,7 +261,9 @@ public static partial class LectureReader
         // No tag hides a failure.
         var hasFailed = run?.Outcome == CellOutcome.Failed;
         var isOutputRemoved = !hasFailed && cell.HasTag(CellTag.RemoveOutput, CellTag.RemoveCell);
-        var isOnlySetup = canRun && SetupLines.IsOnlySetup(cell.Source);
+        // A remark about a package's version makes no sense without its line.
+        var hasRemark = run?.Outputs.Any(output => output is StreamOutput) == true;
+        var isOnlySetup = canRun && !hasRemark && SetupLines.IsOnlySetup(cell.Source);
         var isFolded = cell.IsSourceHidden || cell.HasTag(CellTag.HideInput);
         var blocks = isOutputRemoved || run is null ? [] : run.Outputs.Select(outputs.Read).ToArray();
         // In an exercise and in its solution, the reader comes for the code.

@@ -55,7 +55,7 @@ internal sealed partial record HtmlTag(HtmlTagToken Token, Range Place)
     public static string? RewriteAttribute(string element, string name, string value, Func<string, string> rewrite) =>
         (element, name) switch
         {
-            (_, "src" or "href" or "poster") or ("object", "data") => rewrite(value.Trim()),
+            (_, "src" or "href" or "xlink:href" or "poster") or ("object", "data") => rewrite(value.Trim()),
             (_, "srcset") => AddressInSetRegex().Replace(value, address => rewrite(address.Value)),
             _ => null,
         };

@@ -19,16 +19,16 @@ internal static class TextPlace
         return $"{noun} {number}, line {line + 1}";
     }
 
-    /// <summary>The first place that links to an address; null if no text spells it so.</summary>
+    /// <summary>The first place that links to an address; null if no cell spells it so.</summary>
     public static string? FindLink(Notebook notebook, string address)
     {
         const string afterLinkOpening = """(?<=[(<"'=]|\]: *)""";
-        const string beforeLinkClosing = """(?![^\s)>"'])""";
+        const string beforeLinkClosing = """(?![^\s)>"'\\])""";
 
         // PageLinks shortens a private path to "…/name", so only its end can be matched.
         var start = address.StartsWith('…') ? "" : afterLinkOpening;
         var linkPattern = new Regex(start + Regex.Escape(address.TrimStart('…')) + beforeLinkClosing);
-        foreach (var cell in notebook.Cells.Where(cell => cell.Kind == CellKind.Markdown))
+        foreach (var cell in notebook.Cells.OrderBy(cell => cell.Kind != CellKind.Markdown))
         {
             var match = linkPattern.Match(cell.Source);
             if (match.Success) return Describe(notebook, cell, CountLines(cell.Source, match.Index));

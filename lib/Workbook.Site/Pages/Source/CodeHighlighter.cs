@@ -18,6 +18,7 @@ internal sealed class CodeHighlighter
     private static readonly CSharpParseOptions ScriptOptions =
         new(LanguageVersion.Preview, kind: SourceCodeKind.Script);
 
+    private readonly string _folder;
     private readonly CSharpCompilation _emptyCompilation;
     private readonly SymbolTable? _symbols;
 
@@ -40,11 +41,15 @@ internal sealed class CodeHighlighter
             usings: CellLanguage.Imports,
             metadataReferenceResolver: AssemblyFiles.CreateResolver(folder));
         _emptyCompilation = CSharpCompilation.Create("Cells", [], AssemblyFiles.Runtime, options);
+        _folder = folder;
         _symbols = symbols;
     }
 
     /// <summary>The file that any <c>#r</c> of the workbook's library means; or null.</summary>
     public string? Library { get; init; }
+
+    /// <summary>The cells that don't run. A text may name what they declare.</summary>
+    public IEnumerable<string> OtherCode { get; init; } = [];
 
     /// <summary>
     /// The HTML of one piece of C# in a text, which knows the libraries of the cells but not their
@@ -59,14 +64,14 @@ internal sealed class CodeHighlighter
         var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, ScriptOptions).GetCompilationUnitRoot())
             .ToList();
         var references = roots.SelectMany(root => root.GetReferenceDirectives())
-            .Where(reference => !reference.File.ValueText.StartsWith("nuget:", StringComparison.Ordinal))
+            .Where(reference => !LibraryPackages.NeedsRestore(reference.File.ValueText))
             .Select(FormatReference);
         var usings = roots.SelectMany(root => root.Usings).Select(directive => directive.ToString());
         var lines = references.Concat(usings).Distinct(StringComparer.Ordinal);
         _preamble = string.Concat(lines.Select(line => $"{line}\n"));
 
         var (html, compilation) = Paint(cells);
-        _names = new SymbolNames(compilation);
+        _names = new SymbolNames(compilation, cells.Concat(OtherCode).SelectMany(ListCodeWithScripts));
         return html;
     }
 
@@ -77,8 +82,17 @@ internal sealed class CodeHighlighter
     public SymbolMark? FindSymbol(string name) =>
         _names?.Find(name) is { } match ? _symbols?.MarkSymbol(match.Symbol, match.Library) : null;
 
+    /// <summary>A cell's code, and that of the scripts which it imports or loads.</summary>
+    private IEnumerable<SyntaxTree> ListCodeWithScripts(string cell)
+    {
+        var options = _emptyCompilation.Options.WithSourceReferenceResolver(new NotebookSources(_folder));
+        var trees = CellImports.ListCode(cell, _folder).DefaultIfEmpty(cell)
+            .Select(code => CSharpSyntaxTree.ParseText(code, ScriptOptions));
+        return CSharpCompilation.Create("Scripts", trees, references: null, options).SyntaxTrees;
+    }
+
     private string FormatReference(ReferenceDirectiveTriviaSyntax reference) =>
-        LibraryFiles.IsWorkbook(reference.File.ValueText) && File.Exists(Library)
+        LibraryPackages.LoadsLibrary(reference.File.ValueText) && File.Exists(Library)
             ? $"#r \"{Library}\""
             : reference.ToString();
 

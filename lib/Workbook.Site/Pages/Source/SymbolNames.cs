@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Workbook.Kernel.Notebooks;
 
@@ -7,16 +8,22 @@ namespace Workbook.Site.Pages;
 
 /// <summary>
 /// Finds the public types and members that a text names, in the libraries that a notebook's cells
-/// load.
+/// load. A name that the notebook declares itself means the notebook's own.
 /// </summary>
 internal sealed partial class SymbolNames
 {
     private readonly ILookup<string, (INamedTypeSymbol Symbol, string Library)> _typesByName;
     private readonly HashSet<string> _importedNamespaces;
+    private readonly HashSet<string> _ownNames;
 
     /// <param name="compilation">The cells.</param>
-    public SymbolNames(Compilation compilation)
+    /// <param name="ownCode">All code of the notebook's author.</param>
+    public SymbolNames(Compilation compilation, IEnumerable<SyntaxTree> ownCode)
     {
+        _ownNames = ownCode.SelectMany(tree => tree.GetRoot().DescendantTokens())
+            .Where(IsDeclaration)
+            .Select(name => name.ValueText)
+            .ToHashSet(StringComparer.Ordinal);
         var runtimeLibraries = AssemblyFiles.Runtime.Select(reference => reference.FilePath).ToHashSet();
         var referencedLibraries = compilation.DirectiveReferences.OfType<PortableExecutableReference>()
             .Select(reference => reference.FilePath).ToHashSet();
@@ -49,6 +56,8 @@ internal sealed partial class SymbolNames
     public (ISymbol Symbol, string Library)? Find(string name)
     {
         if (TypeOrMemberRegex().Match(name) is not { Success: true } match) return null;
+        if (_ownNames.Contains(match.Groups["type"].Value)) return null;
+
         var types = _typesByName[match.Groups["type"].Value].ToArray();
         if (types.Length > 1) types = [.. types.Where(type => IsImported(type.Symbol))];
         if (types.Length != 1) return null;
@@ -58,6 +67,15 @@ internal sealed partial class SymbolNames
             .FirstOrDefault(member => member.DeclaredAccessibility == Accessibility.Public);
         return member is null ? null : (member, types[0].Library);
     }
+
+    private static bool IsDeclaration(SyntaxToken token) =>
+        token.IsKind(SyntaxKind.IdentifierToken) && token.Parent switch
+        {
+            // An alias, or a member of an anonymous object or a tuple.
+            { Parent: NameEqualsSyntax or NameColonSyntax { Parent.Parent: TupleExpressionSyntax } } => true,
+            SimpleNameSyntax => false,
+            _ => true,
+        };
 
     private bool IsImported(INamedTypeSymbol type) =>
         _importedNamespaces.Contains(type.ContainingNamespace.ToDisplayString());

@@ -13,7 +13,7 @@ function showFormulas() {
 
   window.MathJax = {
     // The menu, "require" and "autoload" would fetch more files; "html" would allow links that run scripts.
-    tex: { inlineMath: [["$", "$"]], packages: { "[-]": ["require", "autoload", "html"] } },
+    tex: { inlineMath: [["$", "$"], ["\\(", "\\)"]], packages: { "[-]": ["require", "autoload", "html"] } },
     options: { enableMenu: false },
     startup: {
       elements: [".formula"],
@@ -35,3 +35,7 @@ function showFormulas() {
 }
 showFormulas();
 addEventListener("workbook:added", showFormulas);
+addEventListener("workbook:output", event => {
+  const outputs = /** @type {CustomEvent<Element[]>} */ (event).detail ?? [];
+  if (outputs.some(output => output.matches(".latex"))) showFormulas();
+});
