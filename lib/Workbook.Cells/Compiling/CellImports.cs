@@ -55,7 +55,7 @@ internal static class CellImports
             var file = FindFile(path, folder);
             if (openFiles.Contains(file)) throw new IOException($"{path} imports itself: remove that line.");
             AddCodeUpTo(line.SpanStart);
-            parts.AddRange(Expand(File.ReadAllText(file), folder, [.. openFiles, file]));
+            parts.AddRange(Expand(ReadCode(file), folder, [.. openFiles, file]));
             start = line.FullSpan.End;
         }
 
@@ -66,6 +66,18 @@ internal static class CellImports
         {
             var code = new string('\n', source.AsSpan(0, start).Count('\n')) + source[start..end];
             if (!string.IsNullOrWhiteSpace(code)) parts.Add((openFiles.LastOrDefault(), code));
+        }
+    }
+
+    private static string ReadCode(string file)
+    {
+        try
+        {
+            return TextFile.Read(file);
+        }
+        catch (Exception error) when (error is InvalidDataException or UnauthorizedAccessException)
+        {
+            throw new IOException(error.Message, error);
         }
     }
 

@@ -69,6 +69,8 @@ internal static class CompilerErrors
         "CS1504" =>
             $"{FileNameOf(error)} can't be loaded: correct the path, which starts at the notebook's folder.",
         "CS0009" => $"{FileNameOf(error)} is not a .NET library.",
+        // The compiler calls a file binary if its resolver can't decode it.
+        "CS2015" => TextFile.DescribeProblem(FileNameOf(error)),
         _ when FindScriptAdvice(error) is { } advice => advice,
         _ when MissingUsing.SuggestUsing(cell, error) is { Length: > 0 } hint => $"{MessageOf(error)}.{hint}",
         _ => MessageOf(error),

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Text;
 
@@ -14,7 +15,7 @@ internal sealed class NotebookSources(string folder) : SourceFileResolver([], fo
 
     public override SourceText ReadText(string resolvedPath)
     {
-        var text = base.ReadText(resolvedPath);
+        var text = SourceText.From(TextFile.Read(resolvedPath), Encoding.UTF8);
         if (!IsInterruptible) return text;
 
         var tree = CellSyntax.Parse(text.ToString()).SyntaxTree;

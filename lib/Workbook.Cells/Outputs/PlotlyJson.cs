@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 
 namespace Workbook.Cells;
@@ -19,13 +20,14 @@ internal static class PlotlyJson
     {
         try
         {
-            using var document = JsonDocument.Parse(json);
-            return document.RootElement.ValueKind switch
+            // A JsonDocument would index each of a million points.
+            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json));
+            reader.Read();
+            return reader.TokenType switch
             {
                 // Some formatters hand the figure over as a string that holds the JSON.
-                JsonValueKind.String => Read(document.RootElement.GetString()!),
-                JsonValueKind.Object when document.RootElement.TryGetProperty("data", out _) =>
-                    new(EscapeForScript(json), HeightOf(document.RootElement), HasFrames(document.RootElement)),
+                JsonTokenType.String => Read(reader.GetString()!),
+                JsonTokenType.StartObject => ReadMembers(reader, json),
                 _ => null,
             };
         }
@@ -36,21 +38,38 @@ internal static class PlotlyJson
         }
     }
 
+    private static PlotlyFigure? ReadMembers(Utf8JsonReader reader, string json)
+    {
+        var hasData = false;
+        var hasFrames = false;
+        var height = DefaultHeight;
+        while (reader.Read())
+        {
+            if (reader.TokenType != JsonTokenType.PropertyName) continue;
+
+            var name = reader.GetString();
+            reader.Read();
+            if (name == "data") hasData = true;
+            if (name == "frames") hasFrames = IsFilledArray(reader);
+            if (name == "layout") height = HeightOf(JsonElement.ParseValue(ref reader));
+            else reader.Skip();
+        }
+
+        return hasData ? new(EscapeForScript(json), height, hasFrames) : null;
+    }
+
     /// <summary>
     /// In JSON, <c>&lt;</c> occurs only inside strings. There, <c>\u003c</c> means the same and
     /// can't end a script element.
     /// </summary>
     private static string EscapeForScript(string json) => json.Replace("<", "\\u003c", StringComparison.Ordinal);
 
-    private static bool HasFrames(JsonElement figure) =>
-        figure.TryGetProperty("frames", out var frames)
-        && frames.ValueKind == JsonValueKind.Array
-        && frames.GetArrayLength() > 0;
+    private static bool IsFilledArray(Utf8JsonReader value) =>
+        value.TokenType == JsonTokenType.StartArray && value.Read() && value.TokenType != JsonTokenType.EndArray;
 
-    private static int HeightOf(JsonElement figure)
+    private static int HeightOf(JsonElement layout)
     {
-        if (!figure.TryGetProperty("layout", out var layout) || layout.ValueKind != JsonValueKind.Object)
-            return DefaultHeight;
+        if (layout.ValueKind != JsonValueKind.Object) return DefaultHeight;
         if (!layout.TryGetProperty("height", out var height) || height.ValueKind != JsonValueKind.Number)
             return DefaultHeight;
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -30,12 +31,14 @@ internal static class CanonicalNotebook
     };
 
     /// <summary>Any notebook's JSON, laid out as Jupyter does it.</summary>
-    internal static string Serialize(JsonObject root)
+    internal static string Serialize(JsonObject root) => Encoding.UTF8.GetString(SerializeToUtf8(root));
+
+    /// <summary>The same as UTF-8. A known size saves copies of a large notebook.</summary>
+    internal static byte[] SerializeToUtf8(JsonObject root, int expectedBytes = 0)
     {
-        using var stream = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(stream, Layout)) WriteSorted(root, writer);
-        stream.WriteByte((byte)'\n');
-        return Encoding.UTF8.GetString(stream.GetBuffer(), 0, (int)stream.Length);
+        var buffer = new ArrayBufferWriter<byte>(expectedBytes + (16 << 10));
+        using (var writer = new Utf8JsonWriter(buffer, Layout)) WriteSorted(root, writer);
+        return [.. buffer.WrittenSpan, (byte)'\n'];
     }
 
     /// <summary>A cell's JSON.</summary>

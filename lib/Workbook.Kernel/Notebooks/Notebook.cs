@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Workbook.Kernel.Notebooks;
 
 /// <summary>A notebook as git stores it: cells without outputs.</summary>
@@ -57,13 +59,21 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     public string? Language { get; init; }
 
     /// <summary>Pasted pictures, as <c>data:</c> addresses by name; or null.</summary>
-    public IReadOnlyDictionary<string, string>? Attachments { get; init; }
+    /// <remarks>They may be large, so a file's pictures are decoded anew for each use.</remarks>
+    public IReadOnlyDictionary<string, string>? Attachments
+    {
+        get => AttachmentJson is null ? field : NotebookJson.ReadPictures(AttachmentJson);
+        init;
+    }
 
     /// <summary>Whether the author collapsed code that is not folded anyway.</summary>
     public bool IsSourceHidden { get; init; }
 
     /// <summary>Whether the author collapsed the output, and no tag asks for that.</summary>
     public bool IsOutputHidden { get; init; }
+
+    /// <summary>The pasted pictures as the notebook's file has them; or null.</summary>
+    internal JsonObject? AttachmentJson { get; init; }
 
     /// <summary>The id of the cell that a render has copied to make this one; or null.</summary>
     internal string? CopyOf { get; init; }

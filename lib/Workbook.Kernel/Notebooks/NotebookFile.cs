@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
+using Workbook.Cells;
 
 namespace Workbook.Kernel.Notebooks;
 
@@ -14,7 +16,7 @@ public static class NotebookFile
     /// <summary>Reads a notebook in any version of nbformat 4.</summary>
     /// <param name="path">The <c>.ipynb</c> or <c>.dib</c> file; a relative path is taken from the
     /// working directory.</param>
-    /// <exception cref="NotebookException">The file is missing, too large, not UTF-8, not JSON, or
+    /// <exception cref="NotebookException">The file is missing, too large, not text, not JSON, or
     /// not nbformat 4.</exception>
     public static Notebook Read(string path) => Read(path, ReadConverted(path));
 
@@ -22,11 +24,11 @@ public static class NotebookFile
     internal static bool IsNotebook(string path) =>
         path.EndsWith(".ipynb", StringComparison.OrdinalIgnoreCase) || DibFile.IsDib(path);
 
-    /// <summary>A file's bytes. A <c>.dib</c> file is converted to nbformat.</summary>
+    /// <summary>A file's text as UTF-8. A <c>.dib</c> file is converted to nbformat.</summary>
     internal static byte[] ReadConverted(string path)
     {
         var bytes = ReadBytes(path);
-        if (!DibFile.IsDib(path)) return bytes;
+        if (!DibFile.IsDib(path)) return ToUtf8(path, bytes);
         var json = DibFile.ConvertToJson(path, Decode(path, bytes));
         return Encoding.UTF8.GetBytes(json);
     }
@@ -35,7 +37,7 @@ public static class NotebookFile
     internal static Notebook Read(string path, byte[] bytes)
     {
         var fullPath = Path.GetFullPath(path);
-        var root = NotebookJson.Parse(path, Decode(path, bytes));
+        var root = NotebookJson.Parse(path, bytes);
         return new Notebook(fullPath, NotebookJson.ReadCells(path, root));
     }
 
@@ -86,7 +88,7 @@ public static class NotebookFile
                 throw new NotebookException(
                     $"{path} has {file.Length >> 20} MiB; clear its outputs, "
                     + $"a notebook may have {maxBytes >> 20} MiB.");
-            return File.ReadAllBytes(path);
+            return LargeBuffers.ReadFile(path);
         }
         catch (FileNotFoundException error)
         {
@@ -101,23 +103,28 @@ public static class NotebookFile
 
     internal static bool IsMarkdown(string path) => Path.GetExtension(path).ToLowerInvariant() is ".md" or ".markdown";
 
+    /// <summary>A file's text: by its byte order mark, or else as UTF-8.</summary>
+    /// <exception cref="NotebookException">The bytes are no such text.</exception>
     internal static string Decode(string path, byte[] bytes)
     {
-        // A file may begin with a byte order mark: of UTF-16, or of UTF-8.
-        if (bytes is [0xff, 0xfe, ..] or [0xfe, 0xff, ..])
-            throw new NotebookException($"{path} is written in UTF-16; save it as UTF-8.");
-        var start = bytes is [0xef, 0xbb, 0xbf, ..] ? 3 : 0;
         try
         {
-            var strictUtf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-            return strictUtf8.GetString(bytes, start, bytes.Length - start);
+            return TextFile.Decode(path, bytes);
         }
-        catch (DecoderFallbackException error)
+        catch (InvalidDataException error)
         {
-            var position = Math.Clamp(error.Index + start, 0, bytes.Length);
-            var line = bytes.AsSpan(0, position).Count((byte)'\n') + 1;
-            var place = IsMarkdown(path) ? $"line {line}" : $"byte {position}";
-            throw new NotebookException($"{path} is not UTF-8: {place} can't be read; save it as UTF-8.", error);
+            throw new NotebookException(error.Message, error);
         }
+    }
+
+    /// <summary>
+    /// The same text as UTF-8 without a byte order mark. Most files have that form already. They
+    /// are not copied, because pasted pictures make them large.
+    /// </summary>
+    /// <exception cref="NotebookException">The bytes are no text.</exception>
+    internal static byte[] ToUtf8(string path, byte[] bytes)
+    {
+        var isPlainUtf8 = Utf8.IsValid(bytes) && !bytes.StartsWith(Encoding.UTF8.Preamble) && !bytes.Contains((byte)0);
+        return isPlainUtf8 ? bytes : Encoding.UTF8.GetBytes(Decode(path, bytes));
     }
 }

@@ -22,14 +22,20 @@ internal static partial class NotebookJson
     /// <summary>The language's name in <c>language_info</c>.</summary>
     internal const string LanguageName = "C#";
 
-    internal static JsonObject Parse(string path, string json)
+    internal static JsonObject Parse(string path, string json) => Parse(path, Encoding.UTF8.GetBytes(json));
+
+    /// <summary>Parses a file's bytes. The nodes refer to those, so no picture is copied.</summary>
+    internal static JsonObject Parse(string path, byte[] bytes)
     {
-        if (json.Contains("\n<<<<<<< ", StringComparison.Ordinal))
+        LargeBuffers.MakeRoomFor(bytes.Length);
+        var json = NotebookFile.ToUtf8(path, bytes);
+        if (json.AsSpan().IndexOf("\n<<<<<<< "u8) >= 0)
             throw new NotebookException(
                 $"{path}{LocateBrokenCell(json)} contains merge conflict markers; resolve the conflict first.");
         try
         {
-            var root = JsonNode.Parse(json) as JsonObject
+            var element = JsonDocument.Parse(json).RootElement;
+            var root = (element.ValueKind == JsonValueKind.Object ? JsonObject.Create(element) : null)
                 ?? throw new NotebookException($"{path} is JSON, but not a notebook: its top level is not an object.");
             return ReadOrExplain(path, () =>
             {
@@ -94,9 +100,9 @@ internal static partial class NotebookJson
     }
 
     /// <summary>", cell 3" when the JSON breaks in or just after that cell; or empty.</summary>
-    private static string LocateBrokenCell(string json)
+    private static string LocateBrokenCell(byte[] json)
     {
-        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json));
+        var reader = new Utf8JsonReader(json);
         var isInCells = false;
         var number = 0;
         try
@@ -189,7 +195,7 @@ internal static partial class NotebookJson
         {
             ChoiceNumbers = ReadChoiceNumbers(metadata),
             Language = kind == CellKind.Code ? CellLanguage.Of(source, language) : null,
-            Attachments = node["attachments"] is JsonObject attachments ? ReadPictures(attachments) : null,
+            AttachmentJson = node["attachments"] as JsonObject,
             IsSourceHidden = IsSet("source_hidden") && !cell.IsCodeFolded,
             IsOutputHidden = IsSet("outputs_hidden") && !cell.HasTag(CellTag.FoldingOutput),
         };
@@ -206,7 +212,7 @@ internal static partial class NotebookJson
     }
 
     /// <summary>Attachments are base 64, except that some editors write SVG as text.</summary>
-    private static Dictionary<string, string> ReadPictures(JsonObject attachments)
+    internal static Dictionary<string, string> ReadPictures(JsonObject attachments)
     {
         var urlsByName = new Dictionary<string, string>();
         foreach (var (name, attachment) in attachments)

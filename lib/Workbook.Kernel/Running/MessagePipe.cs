@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -8,13 +7,9 @@ namespace Workbook.Kernel.Running;
 internal sealed class MessagePipe<TOut, TIn>(Stream stream, JsonTypeInfo<TOut> outType, JsonTypeInfo<TIn> inType)
     : IDisposable
 {
-    private readonly StreamReader _reader = new(
-        stream,
-        new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
-        detectEncodingFromByteOrderMarks: false,
-        bufferSize: 1 << 16,
-        leaveOpen: true);
+    private readonly byte[] _buffer = new byte[1 << 16];
     private readonly Lock _writeLock = new();
+    private ArraySegment<byte> _unread = ArraySegment<byte>.Empty;
 
     /// <summary>Sends a message, whole, from any thread.</summary>
     internal void Send(TOut message)
@@ -30,7 +25,7 @@ internal sealed class MessagePipe<TOut, TIn>(Stream stream, JsonTypeInfo<TOut> o
     {
         try
         {
-            return _reader.ReadLine() is { } line ? JsonSerializer.Deserialize(line, inType) : default;
+            return ReadLine() is { } line ? JsonSerializer.Deserialize(line, inType) : default;
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException or JsonException)
         {
@@ -39,9 +34,24 @@ internal sealed class MessagePipe<TOut, TIn>(Stream stream, JsonTypeInfo<TOut> o
         }
     }
 
-    public void Dispose()
+    public void Dispose() => stream.Dispose();
+
+    /// <summary>A line may hold a huge chart, so it is never decoded as a whole.</summary>
+    private byte[]? ReadLine()
     {
-        _reader.Dispose();
-        stream.Dispose();
+        List<byte[]> pieces = [];
+        while (!_unread.AsSpan().Contains((byte)'\n'))
+        {
+            pieces.Add([.. _unread]);
+            _unread = new(_buffer, 0, stream.Read(_buffer));
+            if (_unread.Count == 0) return null;
+        }
+
+        var end = _unread.AsSpan().IndexOf((byte)'\n');
+        pieces.Add([.. _unread[..end]]);
+        _unread = _unread[(end + 1)..];
+        var line = new MemoryStream(pieces.Sum(piece => piece.Length));
+        foreach (var piece in pieces) line.Write(piece);
+        return line.GetBuffer();
     }
 }

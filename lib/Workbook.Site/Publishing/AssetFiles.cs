@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Workbook.Downloads;
+using Workbook.Files;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
@@ -43,11 +44,19 @@ internal static partial class AssetFiles
     /// <param name="name">The script's path in <c>assets/</c>, without hash and extension.</param>
     /// <param name="text">The script.</param>
     /// <returns>Its address, <c>#</c> and its size, as <c>downloads.js</c> expects.</returns>
-    public static string WriteScript(string site, string name, string text)
+    public static string WriteScript(string site, string name, string text) =>
+        WriteScript(site, name, script => script.Write(Encoding.UTF8.GetBytes(text)));
+
+    /// <summary>The same for a script that is written piece by piece.</summary>
+    public static string WriteScript(string site, string name, Action<Stream> write)
     {
-        var address = $"assets/{name}.{TextHash.Of(text)[..10]}.js";
-        PageWriter.WriteFile(Path.Combine(site, address), text);
-        return $"{address}#{Encoding.UTF8.GetByteCount(text)}";
+        var temporaryFile = PageWriter.NameTemporaryFile(Path.Combine(site, "assets", name));
+        using (var script = File.Create(temporaryFile)) write(script);
+
+        var address = $"assets/{name}.{TextHash.OfFile(temporaryFile)[..10]}.js";
+        var size = new FileInfo(temporaryFile).Length;
+        BusyFiles.MoveFile(temporaryFile, Path.Combine(site, address));
+        return $"{address}#{size}";
     }
 
     /// <summary>

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Workbook.Files;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
@@ -32,7 +34,7 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
             if (hashEnd < 0) return null;
 
             var storedHash = Encoding.UTF8.GetString(entry, 0, hashEnd);
-            if (storedHash != Hash(entry.AsSpan(hashEnd + 1))) return null;
+            if (storedHash != TextHash.OfUtf8(entry.AsSpan(hashEnd + 1))) return null;
 
             File.SetLastWriteTimeUtc(FileOf(kind, key), DateTime.UtcNow);
             return () => Encoding.UTF8.GetString(entry.AsSpan(hashEnd + 1));
@@ -44,14 +46,34 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
     }
 
     /// <summary>Keeps a text.</summary>
-    public void Write(string kind, string key, string text)
+    public void Write(string kind, string key, string text) => Write(kind, key, file =>
+    {
+        File.WriteAllText(file, TextHash.Of(text) + "\n");
+        File.AppendAllText(file, text);
+    });
+
+    /// <summary>Keeps a value's JSON, which may be too large to hold as one text.</summary>
+    public void Write<T>(string kind, string key, T value, JsonTypeInfo<T> type) => Write(kind, key, file =>
+    {
+        using var entry = File.Create(file);
+        var textStart = 2 * SHA256.HashSizeInBytes + 1;
+        entry.Position = textStart;
+        using (var writer = new Utf8JsonWriter(entry)) JsonSerializer.Serialize(writer, value, type);
+
+        entry.Position = textStart;
+        var hash = Convert.ToHexStringLower(SHA256.HashData(entry));
+        entry.Position = 0;
+        entry.Write(Encoding.UTF8.GetBytes(hash + "\n"));
+    });
+
+    private void Write(string kind, string key, Action<string> writeEntry)
     {
         var file = FileOf(kind, key);
         var temporaryFile = $"{file}.{Guid.NewGuid():n}.new";
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-            File.WriteAllText(temporaryFile, Hash(Encoding.UTF8.GetBytes(text)) + "\n" + text);
+            writeEntry(temporaryFile);
             BusyFiles.MoveFile(temporaryFile, file);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -74,8 +96,6 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
 
     private string FileOf(string kind, string key) => Path.Combine(folder, kind, key);
 
-    private static string Hash(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA256.HashData(text));
-
     private static void TryDelete(string file)
     {
         try
@@ -93,9 +113,39 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
 /// The JSON of the cache. Generated, because a render with nothing to do has no time for
 /// reflection.
 /// </summary>
+[JsonSourceGenerationOptions(Converters = [typeof(LongTextConverter)])]
 [JsonSerializable(typeof(LaidOutPage))]
 [JsonSerializable(typeof(LectureCard))]
 [JsonSerializable(typeof(LectureFacts))]
 [JsonSerializable(typeof(string[][]))]
 [JsonSerializable(typeof(NotebookRun))]
 internal sealed partial class CacheJson : JsonSerializerContext;
+
+/// <summary>
+/// Writes a text piece by piece. To escape a whole text, .NET takes a buffer of six times its size.
+/// </summary>
+internal sealed class LongTextConverter : JsonConverter<string>
+{
+    private const int PieceLength = 16 << 10;
+
+    public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.GetString();
+
+    public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
+    {
+        var rest = value.AsSpan();
+        for (; rest.Length > PieceLength; rest = rest[PieceLength..])
+        {
+            writer.WriteStringValueSegment(rest[..PieceLength], isFinalSegment: false);
+            writer.Flush();
+        }
+
+        writer.WriteStringValueSegment(rest, isFinalSegment: true);
+    }
+
+    public override string ReadAsPropertyName(
+        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString()!;
+
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
+        writer.WritePropertyName(value);
+}

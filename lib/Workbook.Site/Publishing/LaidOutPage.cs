@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
@@ -15,6 +16,10 @@ internal sealed record LaidOutPage(string Html, IReadOnlyList<SearchRecord> Sear
 
     /// <summary>The links and pictures whose targets must be checked.</summary>
     public IReadOnlyList<PageLink> Links { get; init; } = [];
+
+    /// <summary>The parts for which <see cref="Html"/> has only stand-ins.</summary>
+    [JsonIgnore]
+    public LargeParts LargeParts { get; init; } = new();
 }
 
 /// <summary>A lecture's contribution to the pages of the whole course.</summary>

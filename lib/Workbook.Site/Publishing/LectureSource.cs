@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using Workbook.Cells;
 using Workbook.Downloads;
@@ -118,8 +117,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
 
             var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? TodaysRunsKind : RunsKind;
             if (missingData.Count > 0) kind = SampleRunsKind;
-            if (cachedRun is null)
-                cache.Write(kind, runKey.Hash, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
+            if (cachedRun is null) cache.Write(kind, runKey.Hash, result, CacheJson.Default.NotebookRun);
             // The dataset may be there next time, so this page gets no key, and is not cached.
             if (kind == SampleRunsKind) return lecture;
 
@@ -195,7 +193,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
 
     /// <summary>A page also depends on the prose, and lasts no longer than its run.</summary>
     private static string KeyOfPage(NotebookText text, string kindOfRun, RunKey keyOfRun) =>
-        TextHash.Of($"{kindOfRun} {keyOfRun.Hash} {Encoding.UTF8.GetString(text.Bytes)}");
+        TextHash.Of($"{kindOfRun} {keyOfRun.Hash} {TextHash.OfUtf8(text.Bytes)}");
 
     /// <summary>A notebook's card, as far as its text determines it.</summary>
     private static LectureCard CardOf(NotebookText text)

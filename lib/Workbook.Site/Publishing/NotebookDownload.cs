@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
@@ -21,7 +20,7 @@ internal static class NotebookDownload
     /// <exception cref="NotebookException">The bytes hold no notebook.</exception>
     public static byte[] Clean(string file, byte[] bytes)
     {
-        var root = NotebookJson.Parse(file, NotebookFile.Decode(file, bytes));
+        var root = NotebookJson.Parse(file, bytes);
         foreach (var (index, cell) in NotebookJson.ReadCells(file, root).Index())
         {
             var node = root["cells"]![index]!.AsObject();
@@ -35,7 +34,7 @@ internal static class NotebookDownload
         }
 
         RemoveMembers(root["metadata"], key => !KeptMetadata.Contains(key));
-        return Encoding.UTF8.GetBytes(NotebookJson.ReadOrExplain(file, () => CanonicalNotebook.Serialize(root)));
+        return NotebookJson.ReadOrExplain(file, () => CanonicalNotebook.SerializeToUtf8(root, bytes.Length));
     }
 
     private static void RemoveComments(JsonObject cell, string source)

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Publishing;
 
@@ -25,6 +26,7 @@ internal static class PagePack
         CancellationToken cancellationToken)
     {
         var contents = await Task.WhenAll(files.Select(file => ReadAsync(file.File, cancellationToken)));
+        LargeBuffers.MakeRoomFor(contents.Sum(content => (long)content.Length));
         var index = Encoding.UTF8.GetBytes(
             string.Join('\n', files.Zip(contents, (file, content) => $"{content.Length} {file.Name}")));
         var indexLength = new byte[sizeof(int)];

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Workbook.Files;
 using Workbook.Kernel.Notebooks;
@@ -82,8 +83,16 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
         var errorHtml = await PageRenderer.RenderAsync(site, errorPage);
         return (lecture, Write(name, new LaidOutPage(errorHtml, Search: [], Mentions: [])));
 
-        Task<LaidOutPage> LayOut((Notebook Notebook, NotebookRun Run) source) =>
-            Layout.LayOutLectureAsync(site, lecture.Card, source.Notebook, source.Run);
+        async Task<LaidOutPage> LayOut((Notebook Notebook, NotebookRun Run) source)
+        {
+            var parts = new LargeParts();
+            var page = await Layout.LayOutLectureAsync(
+                site, lecture.Card, parts.TakeFrom(source.Notebook), parts.TakeFrom(source.Run));
+            // A script, such as that of the page's questions, needs the parts themselves.
+            return page.Scripts.Values.Any(parts.AreIn)
+                ? await Layout.LayOutLectureAsync(site, lecture.Card, source.Notebook, source.Run)
+                : page with { LargeParts = parts };
+        }
     }
 
     /// <inheritdoc cref="WritePage"/>
@@ -94,7 +103,7 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
         if (page is null)
         {
             page = await LayOutAsync(name, layOut);
-            if (keyHash is not null) CachePage(page, keyHash);
+            if (keyHash is not null && page.LargeParts.IsEmpty) CachePage(page, keyHash);
         }
 
         return Write(name, page);
@@ -103,9 +112,26 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
     /// <summary>Writes a file in one step: a browser or another page may be using it.</summary>
     public static void WriteFile(string path, string text)
     {
-        var folder = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
-        var temporaryFile = Path.Combine(folder, $"{Guid.NewGuid():n}");
+        var temporaryFile = NameTemporaryFile(path);
         File.WriteAllText(temporaryFile, text);
+        BusyFiles.MoveFile(temporaryFile, path);
+    }
+
+    /// <summary>A free name beside a path, whose folder is created.</summary>
+    public static string NameTemporaryFile(string path) =>
+        Path.Combine(Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName, $"{Guid.NewGuid():n}");
+
+    /// <summary>Replaces a text's first occurrence in a page, without decoding the page.</summary>
+    public static void ReplaceInFile(string path, string oldText, string newText)
+    {
+        var page = LargeBuffers.ReadFile(path);
+        var oldBytes = Encoding.UTF8.GetBytes(oldText);
+        var start = page.AsSpan().IndexOf(oldBytes);
+        if (start < 0) return;
+
+        var temporaryFile = NameTemporaryFile(path);
+        File.WriteAllBytes(temporaryFile, [.. page.AsSpan(0, start), .. Encoding.UTF8.GetBytes(newText)]);
+        File.AppendAllBytes(temporaryFile, page.AsSpan(start + oldBytes.Length));
         BusyFiles.MoveFile(temporaryFile, path);
     }
 
@@ -159,7 +185,7 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
         }
 
         foreach (var (file, text) in page.Scripts) WriteFile(Path.Combine(Folder, file), text);
-        WriteFile(Path.Combine(Folder, name), html);
+        page.LargeParts.WritePage(Path.Combine(Folder, name), html);
         return page with { Html = html };
     }
 

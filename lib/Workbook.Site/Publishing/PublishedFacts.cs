@@ -79,7 +79,7 @@ internal sealed class PublishedFacts(Course course)
     /// lost, so an old page with withdrawn solutions or files is rendered again.
     /// </summary>
     private string KeyOf(string site, string lecture) =>
-        TextHash.Of(_settings + File.ReadAllText(PageOf(site, lecture)));
+        TextHash.Of(_settings + TextHash.OfFile(PageOf(site, lecture)));
 
     private static string ReadSettings(string file) => File.Exists(file) ? File.ReadAllText(file) : "";
 

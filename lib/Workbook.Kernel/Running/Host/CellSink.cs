@@ -18,6 +18,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input, Wo
     private const int UnbufferedBytes = 16 << 10;
     private const int MaxBufferLength = 8 << 10;
     private const int MaxErrors = 10;
+    private const int MaxRepeatedFigureLength = 500_000;
 
     private readonly Lock _lock = new();
     private readonly StringBuilder _buffer = new();
@@ -127,6 +128,10 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input, Wo
     /// <summary>An update replaces its value, so only its growth counts.</summary>
     private bool TryAdmitValue(long id, Dictionary<string, string> data)
     {
+        // A figure's HTML repeats all its data, and only an editor may need that form.
+        var isHugeFigure = data.GetValueOrDefault("application/vnd.plotly.v1+json")?.Length > MaxRepeatedFigureLength;
+        if (isHugeFigure && !allSinks.Settings.IsForEditor) data.Remove("text/html");
+
         var bytes = DisplayAllowance.BytesOf(data);
         var isNew = !_bytesByValueId.TryGetValue(id, out var oldBytes);
         if (_allowance.TryReserve(bytes - oldBytes, isNew))
