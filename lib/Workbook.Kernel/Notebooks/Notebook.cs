@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Workbook.Kernel.Notebooks;
@@ -59,7 +60,12 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
     public string? Language { get; init; }
 
     /// <summary>Pasted pictures, as <c>data:</c> addresses by name; or null.</summary>
-    public IReadOnlyDictionary<string, string>? Attachments { get; init; }
+    /// <remarks>They may be large, so a file's pictures are decoded anew for each use.</remarks>
+    public IReadOnlyDictionary<string, string>? Attachments
+    {
+        get => AttachmentJson is null ? field : NotebookJson.ReadPictures(AttachmentJson);
+        init;
+    }
 
     /// <summary>Whether the author collapsed code that is not folded anyway.</summary>
     public bool IsSourceHidden { get; init; }
@@ -81,6 +87,9 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
 
     /// <summary>Whether it is a code cell, and not an empty one.</summary>
     internal bool IsFilledCode => Kind == CellKind.Code && !string.IsNullOrWhiteSpace(Source);
+
+    /// <summary>The pasted pictures as the notebook's file has them; or null.</summary>
+    internal JsonObject? AttachmentJson { get; init; }
 
     /// <summary>The id of the cell that a render has copied to make this one; or null.</summary>
     internal string? CopyOf { get; init; }

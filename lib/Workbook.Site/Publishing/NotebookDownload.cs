@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
@@ -24,7 +23,7 @@ internal static class NotebookDownload
     /// <exception cref="NotebookException">The bytes hold no notebook.</exception>
     public static byte[] Create(string file, byte[] bytes, IReadOnlyList<Cell> publicCells)
     {
-        var root = NotebookJson.Parse(file, NotebookFile.Decode(file, bytes));
+        var root = NotebookJson.Parse(file, bytes);
         var nodes = root["cells"]!.AsArray();
         foreach (var (index, cell) in publicCells.Index().Reverse())
         {
@@ -33,7 +32,7 @@ internal static class NotebookDownload
         }
 
         RemoveMembers(root["metadata"], key => !KeptMetadata.Contains(key));
-        return Encoding.UTF8.GetBytes(NotebookJson.ReadOrExplain(file, () => CanonicalNotebook.Serialize(root)));
+        return NotebookJson.ReadOrExplain(file, () => CanonicalNotebook.SerializeToUtf8(root, bytes.Length));
     }
 
     private static void Clean(JsonObject node, Cell cell)

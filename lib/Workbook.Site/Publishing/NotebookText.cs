@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
@@ -37,8 +36,7 @@ internal sealed class NotebookText
     public bool IsMarkdown => NotebookFile.IsMarkdown(File);
 
     /// <summary>Changes with the file, and with the code that it loads. Empty if it can't be opened.</summary>
-    public string Hash => field ??=
-        ReadOr("", () => Convert.ToHexStringLower(SHA256.HashData(_bytes.Value))) + ReadOr("", StampLoadedCode);
+    public string Hash => field ??= ReadOr("", () => TextHash.OfUtf8(_bytes.Value)) + ReadOr("", StampLoadedCode);
 
     /// <inheritdoc cref="PublicCells.WithheldSolutions"/>
     public int WithheldSolutions => ReadOr(0, () => _publicCells.Value.WithheldSolutions);

@@ -79,7 +79,7 @@ internal sealed class PublishedFacts(Course course)
     /// count as lost, so an old page with anything withdrawn is rendered again.
     /// </summary>
     private string KeyOf(string site, string lecture, string sourceHash) =>
-        TextHash.Of(_settings + sourceHash + File.ReadAllText(PageOf(site, lecture)));
+        TextHash.Of(_settings + sourceHash + TextHash.OfFile(PageOf(site, lecture)));
 
     private static string ReadSettings(string file) => File.Exists(file) ? File.ReadAllText(file) : "";
 

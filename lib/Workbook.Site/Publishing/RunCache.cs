@@ -20,6 +20,7 @@ internal sealed class RunCache(ContentCache cache, bool acceptsSamples)
     private const string RunsKind = "runs";
     private const string SampleRunsKind = "runs-on-samples";
     private const string LastRunsKind = "last-runs";
+    private const string LastIdsKind = "last-run-ids";
 
     /// <summary>A missing package may be available tomorrow, so such runs last one day.</summary>
     private static string TodaysRunsKind => $"{RunsKind}-{DateTime.UtcNow:yyyy-MM-dd}";
@@ -41,30 +42,29 @@ internal sealed class RunCache(ContentCache cache, bool acceptsSamples)
     {
         var kind = run.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? TodaysRunsKind : RunsKind;
         if (usedSamples) kind = SampleRunsKind;
-        cache.Write(kind, key, Serialize(run));
+        cache.Write(kind, key, run, CacheJson.Default.NotebookRun);
         return $"{kind} {key}";
     }
 
     /// <summary>The last run of an author's notebook, if it had this key; or null.</summary>
     public CachedRun? FindLast(string file, string key)
     {
-        var entry = cache.Read(LastRunsKind, TextHash.Of(file));
-        if (entry?.StartsWith(key, StringComparison.Ordinal) != true) return null;
-        return new(TextHash.Of(entry), () => Deserialize(entry[key.Length..]));
+        var id = cache.Read(LastIdsKind, TextHash.Of(file));
+        if (id?.StartsWith(key, StringComparison.Ordinal) != true) return null;
+        return cache.Find(LastRunsKind, TextHash.Of(file)) is { } read ? new(id, () => Deserialize(read())) : null;
     }
 
     /// <summary>Keeps the last run of an author's notebook, and returns its id.</summary>
     public string SaveLast(string file, string key, NotebookRun run)
     {
-        var entry = key + Serialize(run);
-        cache.Write(LastRunsKind, TextHash.Of(file), entry);
-        return TextHash.Of(entry);
+        var id = $"{key} {Guid.NewGuid()}";
+        cache.Write(LastRunsKind, TextHash.Of(file), run, CacheJson.Default.NotebookRun);
+        cache.Write(LastIdsKind, TextHash.Of(file), id);
+        return id;
     }
 
     /// <summary>Forgets that run, because it is out of date.</summary>
-    public void ForgetLast(string file) => cache.Write(LastRunsKind, TextHash.Of(file), "");
-
-    private static string Serialize(NotebookRun run) => JsonSerializer.Serialize(run, CacheJson.Default.NotebookRun);
+    public void ForgetLast(string file) => cache.Write(LastIdsKind, TextHash.Of(file), "");
 
     private static NotebookRun Deserialize(string json) =>
         JsonSerializer.Deserialize(json, CacheJson.Default.NotebookRun)!;
