@@ -58,7 +58,8 @@ internal static class Repository
             }
 
             var inner = folder.Length == 0 ? name : $"{folder}/{name}";
-            if (IsHidden(inner)) continue;
+            var isFrozenRelease = folder == FrozenSamples.Folder && Directory.Exists(path);
+            if (isFrozenRelease || IsHidden(inner)) continue;
             if (!Directory.Exists(path))
             {
                 yield return inner;

@@ -1,0 +1,146 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Workbook.Check;
+using Workbook.Cli.Grading;
+using Workbook.Kernel.Files;
+using Workbook.Kernel.Notebooks;
+using Workbook.Site.Publishing;
+using Workbook.Site.Tests.Running;
+using Workbook.Tests.Conventions;
+using Workbook.Trials;
+using Xunit;
+
+namespace Workbook.Site.Tests.Frozen;
+
+/// <summary>The files that earlier releases wrote still open, with all that they hold.</summary>
+public sealed class FrozenFileTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("1.6", "49c027f4c30c1920")]
+    public void Nobody_has_changed_the_samples_of_a_release(string version, string expectedHash)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var name in WrittenFiles.ListFiles(FrozenSamples.PathOf(version)).Order(StringComparer.Ordinal))
+        {
+            hash.AppendData(Encoding.UTF8.GetBytes(name));
+            hash.AppendData(File.ReadAllBytes(FrozenSamples.PathOf($"{version}/{name}")));
+        }
+
+        Assert.StartsWith(expectedHash, Convert.ToHexStringLower(hash.GetHashAndReset()));
+    }
+
+    [Fact, Slow]
+    public void A_course_keeps_every_setting()
+    {
+        var folder = FrozenSamples.Copy("1.6/course", _folder.Path);
+
+        var course = CourseFolder.Read(new RenderOptions { Root = folder, Home = Repository.Root });
+
+        var cover = course.Cover;
+        Assert.Equal(
+            ["My course", "Distributed systems that you can run and break.", "Spring term", "Break it.", "en-GB"],
+            [cover.Title, cover.Description, cover.Tagline, cover.Headline, cover.Language]);
+        Assert.Equal(("https://example.org/course/", false), (course.Address, course.Policy.Solutions));
+        Assert.Equal(["data/*.txt"], course.FilePatterns);
+        var part = Assert.Single(course.Parts);
+        Assert.Equal(("Week 1", "Elections."), (part.Title, part.Description));
+        Assert.Equal(
+            [("syllabus", ""), ("election", "syllabus")],
+            part.Pages.Select(page => (page.Name, string.Join(' ', page.Needs))));
+    }
+
+    [Fact]
+    public void A_sites_list_tells_the_files_that_were_rendered_from_edited_and_added_ones()
+    {
+        var site = FrozenSamples.Copy("1.6/published", Path.Combine(_folder.Path, "site"));
+        var rows = JsonSerializer.Deserialize<string[][]>(FrozenSamples.Text("1.6/published/.workbook-site"))!;
+        var editedNames = rows.Select(row => row[0]).Except(WrittenFiles.ListFiles(site)).ToList();
+        foreach (var name in editedNames) _folder.Write($"site/{name}", "edited");
+        _folder.Write("site/mine.html", "added");
+
+        using (var folder = SiteFolder.Open(site, new SetAsideFolder(_folder.Path, report: null))) folder.Publish();
+
+        Assert.Equal([SiteFolder.Marker, "mine.html"], WrittenFiles.ListFiles(site).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            editedNames.Order(),
+            WrittenFiles.ListFiles(Path.Combine(_folder.Path, SetAsideFolder.Name, "1")).Order());
+    }
+
+    [Fact, Slow]
+    public async Task Shards_merge_into_the_same_grades_and_lose_no_result()
+    {
+        var folder = FrozenSamples.Copy("1.6/grades", _folder.Path);
+        File.Delete(Path.Combine(folder, "grades.csv"));
+
+        var merged = JsonSerializer.SerializeToNode(ShardFile.Merge(folder), GradeJson.Default.ShardFile)!;
+        var (exitCode, _, errors) = await CommandLine.RunAsync(folder, "grade", "--merge", ".", "--output", ".");
+
+        var shards = Directory.GetFiles(folder, "shard-*.json").Order().Select(file => ReadJson(file)).ToList();
+        var students = shards.SelectMany(shard => shard["students"]!.AsArray()).Select(student => student!.DeepClone());
+        StoredJson.AssertKept(new JsonArray([.. students]), merged["students"]);
+        StoredJson.AssertKept(shards[0]["settings"], merged["settings"]);
+        Assert.Equal((0, ""), (exitCode, errors));
+        Assert.Equal(FrozenSamples.Text("1.6/grades/grades.csv"), File.ReadAllText(Path.Combine(folder, "grades.csv")));
+    }
+
+    [Fact]
+    public void A_trials_recording_keeps_every_call_fault_and_transaction()
+    {
+        var recording = Recording.Load(FrozenSamples.PathOf("1.6/trial.txt"));
+
+        Assert.Equal(FrozenSamples.Text("1.6/trial.txt"), recording.ToText());
+        Assert.Equal(
+            [Outcome.Ok, Outcome.Ok, Outcome.Ok, Outcome.Failed, Outcome.Unknown],
+            recording.History.Operations.Select(call => call.Outcome));
+        Assert.Equal(Verdict.No, recording.JudgeLinearizable().Verdict);
+    }
+
+    [Fact]
+    public void A_history_keeps_its_calls_and_its_verdict()
+    {
+        var history = Recording.Load(FrozenSamples.PathOf("1.6/history.txt")).History;
+
+        Assert.Equal(
+            [("c1", "write", "1", null), ("c2", "read", null, (string?)null)],
+            history.Operations.Select(call => (call.Client, call.Function, call.Argument, call.Result)));
+        Assert.Equal(Verdict.No, HistoryFile.Check(FrozenSamples.PathOf("1.6/history.txt")).Verdict);
+    }
+
+    [Theory]
+    [InlineData("1.6/saved.ipynb")]
+    [InlineData("1.6/downloaded.ipynb")]
+    public void A_notebook_keeps_every_cell(string sample)
+    {
+        var storedCells = ReadJson(FrozenSamples.PathOf(sample))["cells"]!.AsArray();
+
+        Assert.Equal(
+            storedCells.Select(cell =>
+                ($"{cell!["id"]}", $"{cell["cell_type"]}", JoinLines(cell["source"]), ListTags(cell))),
+            NotebookFile.Read(FrozenSamples.PathOf(sample)).Cells.Select(cell =>
+                (cell.Id, $"{cell.Kind}".ToLowerInvariant(), cell.Source, string.Concat(cell.Tags))));
+
+        static string ListTags(JsonNode cell) => JoinLines(cell["metadata"]!["tags"]);
+    }
+
+    [Fact, Slow]
+    public async Task Each_seed_and_schedule_gives_the_same_run()
+    {
+        var notebook = _folder.Write("saved.ipynb", FrozenSamples.Text("1.6/saved.ipynb"));
+        var runs = JoinLines(ReadJson(notebook)["cells"]![2]!["outputs"]![0]!["text"]).TrimEnd().Split('\n');
+
+        var (exitCode, output, errors) = await CommandLine.RunAsync(_folder.Path, "run", notebook);
+
+        Assert.True(exitCode == 0, output + errors);
+        Assert.Equal(runs, output.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.Contains('@')));
+    }
+
+    private static JsonNode ReadJson(string file) => JsonNode.Parse(File.ReadAllText(file))!;
+
+    private static string JoinLines(JsonNode? text) => text is JsonArray lines ? string.Concat(lines) : $"{text}";
+}
