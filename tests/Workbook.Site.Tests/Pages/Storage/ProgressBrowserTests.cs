@@ -120,6 +120,84 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     }
 
     [Theory]
+    [InlineData("savedCode.put([['page', 'cell-book', 'x'.repeat(1_100_000)]])")]
+    [InlineData("savedCode.put([['page', 'cell-book', '课'.repeat(2_000_000)]])")]
+    [InlineData("savedCode.put([...Array(2500).keys()].map(number => ['page', `cell-${number}`, 'x']))")]
+    [InlineData("""
+        codeHistory.update([...'abcdefgh'].map(cell => ['page', cell, { versions: [{ text: cell.repeat(99_000) }] }]))
+        """)]
+    public async Task Whatever_the_page_can_store_comes_back_from_its_file(string work)
+    {
+        await using var open = await site.OpenAsync(Study);
+        await open.Page.EvaluateAsync(work);
+        var saved = await open.Page.EvaluateAsync<string>("progress.toFile()");
+        await open.Page.EvaluateAsync("progress.forget()");
+
+        await TakeAsync(open, saved);
+        await open.Page.ReloadAsync();
+
+        Assert.True(saved == await open.Page.EvaluateAsync<string>("progress.toFile()"));
+    }
+
+    [Fact]
+    public async Task A_long_guess_is_added_whole_to_another_long_one()
+    {
+        var (mine, theirs) = (new string('m', 15_000), new string('t', 15_000));
+        await using var open = await site.OpenAsync(Study);
+        await open.Page.FillAsync("#cell-open textarea", theirs);
+        var saved = await open.Page.EvaluateAsync<string>("progress.toFile()");
+        await open.Page.FillAsync("#cell-open textarea", mine);
+
+        await TakeAsync(open, saved);
+        await open.Page.ReloadAsync();
+
+        Assert.Equal($"{theirs}\n{mine}", await open.Page.InputValueAsync("#cell-open textarea"));
+    }
+
+    [Fact]
+    public async Task Of_a_file_that_is_too_large_all_that_fits_is_added_and_the_rest_is_named()
+    {
+        await using var open = await site.OpenAsync(Study);
+        await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
+        await open.Page.EvaluateAsync("""
+            () => {
+              codeHistory.update([['page', 'cell-past', { versions: [{ text: 'p'.repeat(90_000) }] }]]);
+              savedCode.put([['page', 'cell-book', 'x'.repeat(6_000_000)], ['page', 'cell-small', 'theirs']]);
+            }
+            """);
+        var saved = await open.Page.EvaluateAsync<string>("progress.toFile()");
+        await open.Page.EvaluateAsync("""
+            () => {
+              progress.forget();
+              codeHistory.update([...'abcdefgh'].map(cell =>
+                ['mine', cell, { versions: [{ text: cell.repeat(99_000) }] }]));
+            }
+            """);
+
+        await TakeAsync(open, saved);
+
+        var said = await open.Page.TextContentAsync("#progress .said");
+        Assert.All(["cell-book", "cell-past"], cell => Assert.Contains(cell, said));
+        Assert.DoesNotContain("cell-small", said);
+        Assert.True(await open.Page.EvaluateAsync<bool>("progress.isKept()"));
+        await open.Page.ReloadAsync();
+        Assert.True(await open.Page.IsCheckedAsync("#cell-guess input[value='2']"));
+        Assert.Equal(["theirs"], await open.Page.EvaluateAsync<string[]>("Object.values(savedCode.read().page)"));
+        Assert.Equal(8, await open.Page.EvaluateAsync<int>("Object.keys(codeHistory.read().mine).length"));
+    }
+
+    [Fact]
+    public async Task A_clash_promises_no_earlier_version_that_is_too_large_to_keep()
+    {
+        await using var open = await site.OpenAsync(Study);
+        await open.Page.EvaluateAsync("savedCode.put([['page', 'cell-book', 'x'.repeat(900_000)]])");
+
+        await TakeAsync(open, """{"kind": "workbook progress", "version": 1, "code": {"page": {"cell-book": "1"}}}""");
+
+        Assert.Contains("Save to a file", await open.Page.TextContentAsync("#progress .clash p"));
+    }
+
+    [Theory]
     [InlineData("no JSON", "This is not a progress file: it is not JSON.")]
     [InlineData("[1, 2]", "This is not a progress file: it contains other data.")]
     [InlineData("{\"kind\": \"workbook progress\", \"version\": 2}",

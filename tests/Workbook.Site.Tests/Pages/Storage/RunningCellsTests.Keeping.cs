@@ -308,7 +308,9 @@ public sealed partial class RunningCellsTests
         for (var cell = 0; cell < 30_000; cell++) history[$"c{cell}"] = new { filed = new string('x', 100) };
 
         await AddAsync("history", history, "Added");
-        await AddAsync("code", new { other = new string('x', 2_000_000) }, "nothing was added");
+        await AddAsync("code", new { book = new string('x', 6_000_000) }, "book");
+        await AddAsync("code", Enumerable.Range(0, 5000).ToDictionary(cell => $"cell-{cell}", _ => "x"), "run a cell");
+        Assert.InRange(await page.Locator(".stray-code").CountAsync(), 1, 100);
         await raft.CallAsync(
             "(cell, text) => codeHistory.update([[progress.page, 'later', { versions: [{ text }, { text: 'b' }] }]])",
             new string('a', 100_000));
@@ -321,6 +323,7 @@ public sealed partial class RunningCellsTests
         {
             var json = JsonSerializer.Serialize(cells);
             var file = $$"""{"kind": "workbook progress", "version": 1, "{{part}}": {"lab-2-raft": {{json}} } }""";
+            await page.EvaluateAsync("document.querySelector('#progress .said').textContent = ''");
             await page.SetInputFilesAsync(
                 "#progress input[type=file]",
                 new FilePayload { Name = "a.json", MimeType = "text/plain", Buffer = Encoding.UTF8.GetBytes(file) });

@@ -1,6 +1,7 @@
 import { currentLectureName } from "./renamed-lectures.js";
 import { courseKey, saveInBrowser } from "./shared-storage.js";
-/** @import { CellEntry, CellHistory, Histories, HistoryChange, Unchecked, Version } from "../types.js" */
+import { storeWhatFits } from "./what-fits.js";
+/** @import { ByLecture, CellEntry, CellHistory, Histories, HistoryChange, Unchecked, Version } from "../types.js" */
 
 // What the browser keeps about a cell besides its code, by lecture and cell:
 //
@@ -182,27 +183,35 @@ export const codeHistory = (function codeHistory() {
     storeHistory(history);
   }
 
-  // Adds the history from a file, into half of the free room. So it pushes out none of the reader's own.
-  /** @param {unknown} raw */
-  function add(raw) {
-    const history = loadHistory();
-    const minRecordSize = 100;
-    const usedSize = recordsOf(history).reduce((sum, record) => sum + Math.max(sizeOf(record), minRecordSize), 0);
-    let room = (budget - usedSize) / 2;
-
-    const fileHistory = mergeInto(Object.create(null), raw);
-    for (const [page, cells] of Object.entries(fileHistory)) {
+  // Adds the history from a file, but pushes out none of the reader's own. Returns the cells that
+  // have versions which don't fit.
+  /** @type {(raw: unknown, code: ByLecture<string>) => CellEntry<CellHistory>[]} */
+  function add(raw, code) {
+    const ownHistory = loadHistory();
+    /** @type {CellEntry<CellHistory>[]} */
+    const entries = [];
+    /** @type {CellEntry<CellHistory>[]} */
+    const overfullEntries = [];
+    for (const [page, cells] of Object.entries(mergeInto(Object.create(null), raw))) {
       for (const [cell, record] of Object.entries(cells)) {
-        const ownTexts = (history[page]?.[cell] ?? createRecord()).versions.map(({ text }) => text);
+        // The other texts only describe a cell's code.
+        if (record.versions.length === 0 && code[page]?.[cell] === undefined) continue;
+        const ownTexts = (ownHistory[page]?.[cell] ?? createRecord()).versions.map(({ text }) => text);
         const newVersions = record.versions.filter(({ text }) => !ownTexts.includes(text));
         record.versions = newVersions.slice(0, maxVersions - ownTexts.length);
-        const neededSize = Math.max(sizeOf(record) + sumLengths([page, cell]), minRecordSize);
-        if (neededSize > room) continue;
-        room -= neededSize;
-        mergeInto(history, { [page]: { [cell]: record } });
+        entries.push([page, cell, record]);
+        if (record.versions.length < newVersions.length) overfullEntries.push([page, cell, record]);
       }
     }
-    storeHistory(history);
+
+    const leftOut = storeWhatFits(entries, ([, , record]) => sizeOf(record), chosen => {
+      const history = mergeInto(Object.create(null), ownHistory);
+      for (const [page, cell, record] of chosen) mergeInto(history, { [page]: { [cell]: record } });
+      const size = recordsOf(history).reduce((sum, record) => sum + sizeOf(record), 0);
+      return size <= budget && tryStore(JSON.stringify(history));
+    });
+    announceChange();
+    return [...overfullEntries, ...leftOut.filter(([, , record]) => record.versions.length > 0)];
   }
 
   addEventListener("storage", event => { if (event.key === key || event.key === null) announceChange(); });

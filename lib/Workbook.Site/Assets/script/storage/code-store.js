@@ -1,6 +1,7 @@
 import { codeHistory } from "./code-history.js";
 import { currentLectureName } from "./renamed-lectures.js";
 import { courseKey, saveInBrowser } from "./shared-storage.js";
+import { storeWhatFits } from "./what-fits.js";
 /** @import { ByLecture, CellEntry } from "../types.js" */
 
 // Typed code is stored after this many milliseconds, or as soon as the reader turns to something else.
@@ -59,6 +60,16 @@ export const savedCode = (function codeStore() {
     return assembleCode([...cellsOf(stored), ...unstoredCells, ...pendingCells.values()]);
   }
 
+  /** @param {CellEntry<string>[]} cells */
+  function tryStore(cells) {
+    try {
+      saveInBrowser(key, JSON.stringify(assembleCode(cells)));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
   // Takes a list of lecture, cell and text; null forgets a cell. Says whether the storage took it.
   // `isShown` means that the page already shows this code, and needs no event.
   /** @param {CellEntry<string | null>[]} cells */
@@ -67,16 +78,8 @@ export const savedCode = (function codeStore() {
     const isReplaced = (page, cell) => cells.some(([newPage, newCell]) => newPage === page && newCell === cell);
     unstoredCells = [...unstoredCells.filter(([page, cell]) => !isReplaced(page, cell)), ...cells];
 
-    const text = JSON.stringify(clean(read()));
-    function tryStore() {
-      try {
-        saveInBrowser(key, text);
-        return true;
-      } catch {
-        return false;
-      }
-    }
-    const isKept = tryStore() || codeHistory.makeRoomFor(tryStore);
+    const code = cellsOf(read());
+    const isKept = tryStore(code) || codeHistory.makeRoomFor(() => tryStore(code));
     if (isKept) unstoredCells = [];
     if (!isShown) announceChange();
     return isKept;
@@ -95,19 +98,34 @@ export const savedCode = (function codeStore() {
     if (cells.length > 0) put(cells, true);
   }
 
-  // Adds a file's code, but overwrites nothing. Returns the cells for which the reader has other
-  // code. Both texts of such a cell become earlier versions, so no choice loses one.
+  // Stores the cells that fit beside the reader's code and its history, and returns the others.
+  // Where the storage takes nothing at all, they all last as long as the page.
+  /** @param {CellEntry<string>[]} cells */
+  function putWhatFits(cells) {
+    const ownCells = cellsOf(read());
+    if (!tryStore(ownCells)) {
+      put(cells);
+      return [];
+    }
+    unstoredCells = [];
+    const leftOut = storeWhatFits(cells, ([, , text]) => text.length, chosen => tryStore([...ownCells, ...chosen]));
+    announceChange();
+    return leftOut;
+  }
+
+  // Adds a file's code, but overwrites nothing. Returns the cells that don't fit, and the clashes:
+  // the cells for which the reader has other code. Both texts of a clash become earlier versions.
   /** @param {ByLecture<string>} fileCode */
   function add(fileCode) {
     const ownCode = read();
     const cells = cellsOf(fileCode);
-    put(cells.filter(([page, cell]) => ownCode[page]?.[cell] === undefined));
+    const leftOut = putWhatFits(cells.filter(([page, cell]) => ownCode[page]?.[cell] === undefined));
     const clashes = cells.filter(([page, cell, text]) => (ownCode[page]?.[cell] ?? text) !== text);
     codeHistory.update(clashes.map(([page, cell, text]) => {
       const versions = [{ text, why: "from a file" }, { text: ownCode[page][cell], why: "before a file was added" }];
       return [page, cell, { versions }];
     }));
-    return clashes;
+    return { clashes, leftOut };
   }
 
   function forget() {

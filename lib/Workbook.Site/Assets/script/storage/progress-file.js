@@ -10,9 +10,7 @@ import { progress } from "./progress-store.js";
   // The dialog that saves the progress to a file, adds it from a file, or forgets it.
   const dialog = document.getElementById("progress");
   if (!dialog) return;
-  const maxFileBytes = 5_000_000;
-  const maxStoredCharacters = 1_000_000;
-  const maxCells = 2000;
+  const maxNamedCells = 10;
   const storageWarning = "This browser's storage is full or forbidden, so the change lasts only until you leave "
     + "this page. Free some space and try again.";
 
@@ -54,19 +52,19 @@ import { progress } from "./progress-store.js";
     if (!file) return;
     findPart(".clash").hidden = true;
     try {
-      if (file.size > maxFileBytes) throw new Error("This is not a progress file: it is far too large.");
-      const raw = parseJson(await file.text());
+      const raw = await readJson(file);
       const isNotebook = Array.isArray(raw?.cells);
       const fileData = isNotebook ? { code: await editedNotebook.codeIn(raw) } : progress.fromFile(raw);
-      checkSize(fileData);
 
-      if (!isNotebook) addProgress(/** @type {ProgressFile} */ (fileData));
+      // Earlier versions come last, because they matter least if the storage fills up.
+      if ("answers" in fileData) addProgress(fileData);
+      const { clashes, leftOut } = savedCode.add(fileData.code);
+      const leftOutVersions = "history" in fileData ? codeHistory.add(fileData.history, savedCode.read()) : [];
       const hasCode = Object.keys(fileData.code).length > 0;
-      const clashes = savedCode.add(fileData.code);
       const caution = hasCode
         ? " Its code runs only when you run a cell. If the file isn't yours, read the code first."
         : "";
-      reportChange(`Added ${file.name} to your progress.${caution}`);
+      reportChange(`Added ${file.name} to your progress.${describeLeftOut(leftOut, leftOutVersions)}${caution}`);
       askAboutClashes(clashes);
     } catch (error) {
       showStatus(error.message);
@@ -74,30 +72,39 @@ import { progress } from "./progress-store.js";
     fileInput.value = "";
   });
 
-  /** @param {string} text */
-  function parseJson(text) {
+  /** @param {File} file */
+  async function readJson(file) {
+    const error = new Error("This is not a progress file: it is not JSON.");
+    // A file that was picked by mistake, such as a video, may be too large to read whole.
+    if (/^\s*[^\s{[]/.test(await file.slice(0, 100).text())) throw error;
     try {
-      return JSON.parse(text);
+      return JSON.parse(await file.text());
     } catch {
-      throw new Error("This is not a progress file: it is not JSON.");
+      throw error;
     }
   }
 
-  // A file must leave room in the storage for the reader's own work. Its history has its own limit.
-  /** @param {Pick<ProgressFile, "code">} fileData */
-  function checkSize(fileData) {
-    const cellCount = Object.values(fileData.code).flatMap(code => Object.keys(code)).length;
-    if (cellCount <= maxCells && JSON.stringify({ ...fileData, history: null }).length <= maxStoredCharacters) return;
-    throw new Error("This file holds more than the site can keep, so nothing was added. "
-      + "Copy what you need from it with an editor.");
+  /** @type {(code: CellEntry<unknown>[], versions: CellEntry<unknown>[]) => string} */
+  function describeLeftOut(code, versions) {
+    const parts = [];
+    if (code.length > 0) parts.push(`the code of ${nameCells(code)}`);
+    if (versions.length > 0) parts.push(`some earlier versions of ${nameCells(versions)}`);
+    if (parts.length === 0) return "";
+    return ` This browser has no room for ${parts.join(", or for ")}, so keep the file.`;
   }
 
-  // Adds all of a file but its code.
+  /** @param {CellEntry<unknown>[]} cells */
+  function nameCells(cells) {
+    const names = [...new Set(cells.map(([page, cell]) => `${cell} in “${titleOf(page)}”`))];
+    const otherCount = names.length - maxNamedCells;
+    return names.slice(0, maxNamedCells).join(", ") + (otherCount > 0 ? ` and ${otherCount} more` : "");
+  }
+
+  // Adds all of a file but its code and its history.
   /** @param {ProgressFile} fileData */
   function addProgress(fileData) {
     answers.add(fileData.answers);
     progress.update(state => progress.merge(state, fileData));
-    codeHistory.add(fileData.history);
   }
 
   /** @param {string} page */
@@ -117,8 +124,13 @@ import { progress } from "./progress-store.js";
       reportChange(words);
       findPart(".take").focus();
     };
-    // The programs of clients have no such button.
-    const advice = clashes.every(([, cell]) => cell.startsWith("cell-"))
+    const ownCode = savedCode.read();
+    // The programs of clients have no such button, and a huge text doesn't fit into the history.
+    const areBothKept = clashes.every(([page, cell, fileText]) => {
+      const keptTexts = codeHistory.of(page, cell).versions.map(({ text }) => text);
+      return cell.startsWith("cell-") && keptTexts.includes(fileText) && keptTexts.includes(ownCode[page][cell]);
+    });
+    const advice = areBothKept
       ? "Whichever you choose, the other stays under “Earlier versions”."
       : "To keep both, press “Save to a file” first.";
     const cells = clashes.length === 1 ? "a cell" : `${clashes.length} cells`;

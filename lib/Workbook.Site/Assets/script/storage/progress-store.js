@@ -10,7 +10,6 @@ import { isRecord, recordsIn, storedRecord } from "./stored-record.js";
 export const progress = (function progressStore() {
   const store = storedRecord("workbook.progress.v1", cleanState);
   const { read, update } = store;
-  const maxTextLength = 20_000;
   // Half of a surrogate pair can't be part of an address.
   /** @type {(value: unknown) => value is string} */
   const isName = value =>
@@ -68,7 +67,7 @@ export const progress = (function progressStore() {
   /** @param {Unchecked} raw */
   function cleanPrediction(raw) {
     const pick = Number.isInteger(raw.pick) && raw.pick >= 1 && raw.pick <= 5 ? raw.pick : null;
-    const text = typeof raw.text === "string" ? raw.text.slice(0, maxTextLength) : "";
+    const text = typeof raw.text === "string" ? raw.text : "";
     return { pick, text, shown: raw.shown === true, at: cleanTime(raw.at) };
   }
 
@@ -96,7 +95,7 @@ export const progress = (function progressStore() {
   function mergePrediction(a, b) {
     if (!a) return b;
     const [earlier, later] = a.at <= b.at ? [a, b] : [b, a];
-    const text = mergeTexts(earlier.text, later.text).slice(0, maxTextLength);
+    const text = mergeTexts(earlier.text, later.text);
     return { pick: later.pick ?? earlier.pick, text, shown: a.shown || b.shown, at: later.at };
   }
 

@@ -14,6 +14,8 @@ export const strayCode = (function strayCode() {
   // Earlier releases saved a reader's edits of the library as "lines of …".
   /** @param {string} name */
   const isStray = name => cells.length > 0 && /^(cell-|lines of )/.test(name) && !knownKeys.has(name);
+  // A file may bring any number of cells. The others appear as the reader deals with these.
+  const maxNotices = 50;
   /** @type {Stray[]} */
   let strays = [];
   /** @type {HTMLElement[]} */
@@ -82,7 +84,7 @@ export const strayCode = (function strayCode() {
   const listStrays = () => Object.entries(savedCode.read()[progress.page] ?? {}).filter(([name]) => isStray(name));
 
   function updateNotices() {
-    const storedStrays = listStrays();
+    const storedStrays = listStrays().slice(0, maxNotices);
     if (JSON.stringify(storedStrays) === JSON.stringify(strays.map(({ name, text }) => [name, text]))) return;
     strays = storedStrays.map(([name, text]) => ({ name, text, cell: findMostSimilarCell(name, text) }));
     for (const notice of notices) notice.remove();
