@@ -107,6 +107,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     private void WriteAssets()
     {
         AssetFiles.WriteSiteAssets(folder.Staging, writer.Layout.Course.Cover, writer.Cache);
+        SiteIdentity.Write(folder.Staging, writer.Layout.Course);
         var assets = Path.Combine(folder.Staging, "assets");
         if (scripts.MiniSearch is not null)
             File.Copy(scripts.MiniSearch, Path.Combine(assets, PinnedScript.MiniSearch.Name));

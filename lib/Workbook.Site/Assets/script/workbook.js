@@ -27,6 +27,7 @@ import "./study/last-place.js";
 import "./study/progress.js";
 import "./study/failures.js";
 import "./storage/progress-file.js";
+import "./storage/moved-site.js";
 import "./storage/shared-code.js";
 import "./checks/protocol.js";
 import "./checks/workbench.js";

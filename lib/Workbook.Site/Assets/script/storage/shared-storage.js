@@ -5,6 +5,8 @@ import { element, siteFolder } from "../element.js";
 /** @param {string} name */
 export const courseKey = name => name + (document.documentElement.dataset.keySuffix ?? "");
 
+export const workKeyNames = ["workbook.progress.v1", "workbook.answers.v1", "workbook.cells.v1", "workbook.history.v1"];
+
 // Writes to localStorage. Firefox gives each file its own, so a page from a file also exchanges its
 // changes with one file that all pages open in a hidden frame (../storage.js). Each item, such as
 // one cell's code or one prediction, has the time of its last change, and the later change wins.
@@ -12,8 +14,7 @@ export const courseKey = name => name + (document.documentElement.dataset.keySuf
 /** @type {(key: string, text: string) => void} */
 export const saveInBrowser = (function sharedStorage() {
   const textKeys = ["workbook.theme", "workbook.keys"];
-  const jsonKeys = ["workbook.progress.v1", "workbook.answers.v1", "workbook.cells.v1", "workbook.history.v1"]
-    .map(courseKey);
+  const jsonKeys = workKeyNames.map(courseKey);
   const ownKey = "workbook.this-page.v1";
   const framesKey = "workbook.all-pages.v1";
   const timeoutMs = 10_000;
