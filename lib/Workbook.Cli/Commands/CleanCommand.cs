@@ -13,7 +13,8 @@ internal static class CleanCommand
             Description = "The notebooks to clean, or folders that hold them. Subfolders are not searched. "
                 + "By default, the command cleans the course's notebooks if you are in a clone of the workbook, "
                 + "and the current folder otherwise. "
-                + "The course's examples.ipynb keeps its outputs unless you name it.",
+                + "The course's examples.ipynb and notebooks in languages other than C# keep their outputs "
+                + "unless you name them.",
         };
         var command = new Command("clean", "Remove the saved outputs from notebooks.") { paths };
         command.SetAction(parsed =>
@@ -44,10 +45,16 @@ internal static class CleanCommand
     {
         var cleanedCount = 0;
         var exitCode = 0;
-        foreach (var file in paths.SelectMany(NotebooksAt).Order(StringComparer.Ordinal))
+        foreach (var file in paths.SelectMany(NotebooksAt).Distinct().Order(StringComparer.Ordinal))
         {
             try
             {
+                if (!paths.Contains(file) && SavedOutputs.FindOtherLanguage(file) is { } language)
+                {
+                    Console.WriteLine($"{file} was left alone, because it uses {language}; name it to clean it.");
+                    continue;
+                }
+
                 var hadOutputs = SavedOutputs.Remove(file);
                 if (!hadOutputs) continue;
                 cleanedCount++;

@@ -93,18 +93,19 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
         ? CellLanguage.RemoveCSharpMagic(Source)
         : $"#!{Language}\n{Source}";
 
+    /// <summary>
+    /// The name of its language, if the kernel can't run that. Besides C#, the kernel runs the
+    /// magic commands <c>#!html</c> and <c>#!value</c>.
+    /// </summary>
+    internal string? OtherLanguage =>
+        Language is null or "html" or "value" ? null : CellLanguage.TitleOf(Language) ?? $"“{Language}”";
+
     /// <summary>One sentence when the code is only shown; null when it runs.</summary>
     internal string? WhyNotRun
     {
         get
         {
-            // Besides C# (null), the kernel runs the magic commands #!html and #!value.
-            if (Language is not (null or "html" or "value"))
-            {
-                var title = CellLanguage.TitleOf(Language) ?? $"“{Language}”";
-                return $"This cell is written in {title}, and only C# runs here.";
-            }
-
+            if (OtherLanguage is { } language) return $"This cell is written in {language}, and only C# runs here.";
             if (HasTag(CellTag.SkipExecution)) return $"This cell has the tag “{CellTag.SkipExecution}”.";
             if (HasTag(CellTag.OwnMachine))
                 return "This cell is for your own machine: add --own-machine to include it.";

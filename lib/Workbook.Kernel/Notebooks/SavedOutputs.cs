@@ -20,7 +20,7 @@ internal static class SavedOutputs
     /// <exception cref="NotebookException">The file can't be read or written.</exception>
     internal static bool Remove(string path)
     {
-        var text = NotebookFile.Decode(path, NotebookFile.ReadBytes(path, MaxFileBytes));
+        var text = ReadText(path);
         // A .dib file holds no outputs.
         if (DibFile.IsDib(path)) return false;
         var savedJson = NotebookJson.Parse(path, text);
@@ -44,8 +44,21 @@ internal static class SavedOutputs
         }
     }
 
+    /// <summary>
+    /// The first language in a notebook that our kernel can't run, so that it could not make those
+    /// outputs again; null if there is none.
+    /// </summary>
+    /// <exception cref="NotebookException">The file can't be read.</exception>
+    internal static string? FindOtherLanguage(string path) =>
+        NotebookJson.ReadCells(path, NotebookJson.Parse(path, ReadText(path)))
+            .Select(cell => cell.OtherLanguage)
+            .FirstOrDefault(language => language is not null);
+
     /// <summary>Whether git holds a notebook with its outputs, for readers on GitHub.</summary>
     internal static bool AreCommitted(string path) => Path.GetFileName(path) == "examples.ipynb" && IsInCourse(path);
+
+    private static string ReadText(string path) =>
+        NotebookFile.Decode(path, NotebookFile.ReadBytes(path, MaxFileBytes));
 
     private static bool IsInCourse(string path) => new FileInfo(path).Directory is { Name: "notebooks" } folder
         && RepositoryRoot.FindOrNull(folder.FullName) == folder.Parent?.FullName;

@@ -14,6 +14,8 @@ public sealed class CleanCommandTests : IDisposable
           {"cell_type": "code", "metadata": {"mine": 1}, "source": "1", "outputs": [], "execution_count": null}]}
         """;
 
+    private static readonly string CSharp = Python.Replace("python3", ".net-csharp");
+
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -37,7 +39,7 @@ public sealed class CleanCommandTests : IDisposable
     [Fact, Slow]
     public async Task The_five_examples_keep_their_outputs_unless_they_are_named()
     {
-        var saved = AfterRun(Python).ToJsonString();
+        var saved = AfterRun(CSharp).ToJsonString();
         _folder.Write("Workbook.sln", "");
         var file = _folder.Write("notebooks/examples.ipynb", saved);
 
@@ -51,17 +53,38 @@ public sealed class CleanCommandTests : IDisposable
     [Fact]
     public async Task Other_notebooks_lose_only_their_outputs_and_a_broken_one_is_named()
     {
-        var broken = _folder.Write("a.ipynb", Python[..99]);
-        var saved = _folder.Write("b.ipynb", AfterRun(Python).ToJsonString());
-        var clean = _folder.Write("c.ipynb", Python);
+        var broken = _folder.Write("a.ipynb", CSharp[..99]);
+        var saved = _folder.Write("b.ipynb", AfterRun(CSharp).ToJsonString());
+        var clean = _folder.Write("c.ipynb", CSharp);
 
         var (exitCode, output, errors) = await CommandLine.RunAsync(_folder.Path, "clean");
 
         Assert.Equal(2, exitCode);
         Assert.Contains("a.ipynb", errors);
         Assert.EndsWith("b.ipynb\n1 notebook cleaned.\n", output);
-        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Python), JsonNode.Parse(File.ReadAllText(saved))));
-        Assert.Equal((Python[..99], Python), (File.ReadAllText(broken), File.ReadAllText(clean)));
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(CSharp), JsonNode.Parse(File.ReadAllText(saved))));
+        Assert.Equal((CSharp[..99], CSharp), (File.ReadAllText(broken), File.ReadAllText(clean)));
+    }
+
+    [Theory]
+    [InlineData("python3", "1")]
+    [InlineData("ir", "1")]
+    [InlineData(".net-fsharp", "1")]
+    [InlineData(".net-csharp", "#!sql-shop")]
+    public async Task A_notebook_in_another_language_keeps_its_outputs_unless_it_is_named(string kernel, string code)
+    {
+        var notebook = Python.Replace("python3", kernel).Replace("\"1\"", $"\"{code}\"");
+        var saved = AfterRun(notebook).ToJsonString();
+        var file = _folder.Write("other.ipynb", saved);
+
+        var (exitCode, output, _) = await CommandLine.RunAsync(_folder.Path, "clean");
+        await CommandLine.RunAsync(_folder.Path, "clean", _folder.Path);
+
+        Assert.Equal((0, saved), (exitCode, File.ReadAllText(file)));
+        Assert.Contains("other.ipynb", output);
+
+        await CommandLine.RunAsync(_folder.Path, "clean", _folder.Path, file);
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(notebook), JsonNode.Parse(File.ReadAllText(file))));
     }
 
     private static JsonNode AfterRun(string notebook)
