@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using CliWrap;
+using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Running;
 using Workbook.Tests.Conventions;
 using Xunit;
@@ -18,7 +21,13 @@ public sealed class CleanCommandTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        // Git's objects are read-only, and Windows refuses to delete such files.
+        foreach (var file in new DirectoryInfo(_folder.Path).GetFiles("*", SearchOption.AllDirectories))
+            file.IsReadOnly = false;
+        _folder.Dispose();
+    }
 
     [Fact, Slow]
     public async Task A_saved_lecture_gets_back_the_bytes_that_git_holds()
@@ -85,6 +94,55 @@ public sealed class CleanCommandTests : IDisposable
 
         await CommandLine.RunAsync(_folder.Path, "clean", _folder.Path, file);
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(notebook), JsonNode.Parse(File.ReadAllText(file))));
+    }
+
+    [Fact, Slow]
+    public async Task The_guides_steps_update_a_clone_and_keep_the_students_edits()
+    {
+        var clone = Path.Combine(_folder.Path, "clone");
+        string[] names = ["examples", "01-mapreduce", "lab-2-raft"];
+        _folder.Write("course/Workbook.sln", "");
+        _folder.Write("course/.gitattributes", Repository.Text(".gitattributes"));
+        await RunGitAsync("course", "init");
+        await ReleaseAsync(text => text);
+        await RunGitAsync(".", "clone course clone");
+        foreach (var name in names)
+        {
+            var saved = AfterRun(Repository.Text($"notebooks/{name}.ipynb"));
+            var lastCode = saved["cells"]!.AsArray().Last(cell => $"{cell!["cell_type"]}" == "code")!;
+            if (name != "01-mapreduce") lastCode["source"]!.AsArray().Add(" // my edit");
+            _folder.Write($"clone/notebooks/{name}.ipynb", saved.ToJsonString());
+        }
+
+        await ReleaseAsync(text => new Regex("\"# ").Replace(text, "\"# Updated ", count: 1));
+        var section = Repository.Text("data/guides/studying.md").Split("\n#").Single(part => part.Contains("git pull"));
+        File.Move($"{clone}/notebooks/examples.ipynb", $"{clone}/notebooks/my-examples.ipynb");
+        foreach (var line in Regex.Match(section, "(?s)```sh\n(.*?)\n```").Groups[1].Value.Split('\n'))
+        {
+            if (line.StartsWith("git ")) await RunGitAsync("clone", line["git ".Length..]);
+            else Assert.Equal(0, (await CommandLine.RunAsync(clone, line.Split(" -- ")[1])).ExitCode);
+        }
+
+        Assert.All(names, name => Assert.Contains("# Updated ", ReadClone(name)));
+        Assert.All(["my-examples", "lab-2-raft"], name => Assert.Contains("// my edit", ReadClone(name)));
+
+        string ReadClone(string name) =>
+            string.Concat(NotebookFile.Read($"{clone}/notebooks/{name}.ipynb").Cells.Select(cell => cell.Source));
+
+        async Task ReleaseAsync(Func<string, string> change)
+        {
+            foreach (var file in names.Select(name => $"notebooks/{name}.ipynb"))
+                _folder.Write($"course/{file}", change(Repository.Text(file)));
+            await RunGitAsync("course", "add .");
+            await RunGitAsync("course", "-c user.name=A -c user.email=a@example.org commit --no-gpg-sign -m Release");
+        }
+
+        async Task RunGitAsync(string folder, string arguments)
+        {
+            var command = new Command("git").WithArguments(arguments);
+            var result = await CommandLine.RunAsync(command.WithWorkingDirectory(Path.Combine(_folder.Path, folder)));
+            Assert.True(result.ExitCode == 0, result.Errors);
+        }
     }
 
     private static JsonNode AfterRun(string notebook)
