@@ -15,6 +15,7 @@ public sealed class TwoCoursesTests(SiteInBrowser site)
         using var ours = new SmallRepository();
         using var theirs = new SmallRepository();
         ours.Add("01-one", (Samples.Text("# One"), null));
+        theirs.Write("own/course.yml", "pages: [01-one.md]");
         var folder = Path.GetDirectoryName(theirs.Write("own/01-one.md", "# One"))!;
         await ours.RenderAsync();
         await theirs.RenderAsync(options => options with { Root = folder, Home = ours.Root, Output = theirs.Site });
