@@ -51,7 +51,7 @@ internal static class Repository
         foreach (var path in Directory.EnumerateFileSystemEntries(Path.Combine(Root, folder)))
         {
             var name = Path.GetFileName(path);
-            if (Made.Contains(name) || name.EndsWith("-site", StringComparison.Ordinal)
+            if (Made.Contains(name)
                 || (folder.Length == 0 && (name == "site" || name.StartsWith(".site.", StringComparison.Ordinal))))
             {
                 continue;

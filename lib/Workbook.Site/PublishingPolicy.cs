@@ -58,6 +58,15 @@ internal sealed record PublishingPolicy(WorkbookFiles WorkbookFiles, string Cour
         };
     }
 
+    /// <summary>The policy for a page that is one file. A course around it has no say.</summary>
+    public static PublishingPolicy ForFile(string folder, string workbookRoot, bool publishesSolutions) =>
+        new(new WorkbookFiles(workbookRoot), CourseFileFolder: folder, AuthorPrefix: $"{Course.InstructorFolder}/")
+        {
+            Cover = new(Title: "") { Notices = SiteNotices.OfAuthor },
+            Solutions = publishesSolutions,
+            SolutionsAdvice = "add --solutions",
+        };
+
     /// <summary>Whether a page may show a solution that is a cell of its own.</summary>
     public bool Publishes(string path, Cell solution) => Solutions ?? WorkbookFiles.HasSolution(path, solution);
 

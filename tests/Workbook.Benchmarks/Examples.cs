@@ -13,6 +13,9 @@ internal static class Examples
 {
     private static readonly string Root = Path.GetFullPath("../../../../..", AppContext.BaseDirectory);
 
+    /// <summary>The program that <see cref="BuildWorkbook"/> builds.</summary>
+    public static string Program => $"{Root}/lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll";
+
     public static Contestant WordCount => CreateContestant(
         work: EditCell("word-count-job", "book", "inputPath"),
         answer: "counts.Select(row => (row.Key, row.Value))");
@@ -85,8 +88,7 @@ internal static class Examples
             Console.WriteLine($"cost: {cpuSeconds} {peakBytes} the example");
             File.WriteAllLines(outputPath, {{answer}}.Select(pair => $"{pair.Item1} {pair.Item2}"));
             """);
-        var workbook = $"{Root}/lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll";
-        return ["dotnet", workbook, "run", notebook, "--timeout", "30m"];
+        return ["dotnet", Program, "run", notebook, "--timeout", "30m"];
     });
 
     /// <summary>

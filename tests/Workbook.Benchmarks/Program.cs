@@ -15,12 +15,14 @@ switch (args)
     case ["scale", .. var names]:
         new ScaleBenchmark(names).Run();
         return 0;
+    case ["page"]:
+        return PageBenchmark.Run();
     case ["live"]:
         await LiveBenchmark.Run();
         return 0;
     case ["chain", .. var rest]:
         return ChainBenchmark.Run(rest);
     default:
-        Console.Error.WriteLine("Name a benchmark after `--`: table, scale, soak, explore, live or chain.");
+        Console.Error.WriteLine("Name a benchmark after `--`: table, page, scale, soak, explore, live or chain.");
         return 2;
 }

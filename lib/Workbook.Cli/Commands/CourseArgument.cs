@@ -1,57 +1,51 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Workbook.Cli.Tool;
 using Workbook.Kernel.Notebooks;
-using Workbook.Site;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;
 
 /// <summary>The course that <c>render</c> and <c>serve</c> work on.</summary>
-/// <param name="acceptsFile">Whether the command can also make a single page.</param>
+/// <param name="acceptsFile">Whether the command can also make pages of single files.</param>
 internal sealed class CourseArgument(bool acceptsFile)
 {
-    public Argument<string?> Argument { get; } = new(acceptsFile ? "PATH" : "FOLDER")
+    public Argument<string[]> Argument { get; } = new(acceptsFile ? "PATH" : "FOLDER")
     {
-        Description = (acceptsFile ? "One .ipynb, .dib or .md file, or a folder" : "A folder")
-            + " with a course.yml or with notebooks. Default: the course around the current folder.",
-        Arity = ArgumentArity.ZeroOrOne,
-        Validators =
-        {
-            result =>
-            {
-                if (result.Tokens is [var token] && token.Value.StartsWith('-'))
-                    result.AddError($"Unrecognized command or argument '{token.Value}'.");
-            },
-        },
+        Description = "A folder with a course.yml"
+            + (acceptsFile ? ", or .ipynb, .dib and .md files, each of which becomes one HTML file" : "")
+            + ". Default: the course around the current folder.",
+        Arity = acceptsFile ? ArgumentArity.ZeroOrMore : ArgumentArity.ZeroOrOne,
+        Validators = { RejectOptions },
     };
+
+    /// <summary>The files that the user has named; none if the command is about a course.</summary>
+    /// <exception cref="CommandException">A folder is one of several paths.</exception>
+    public string[] ReadFiles(ParseResult arguments)
+    {
+        var paths = arguments.GetValue(Argument) ?? [];
+        if (Array.Find(paths, Directory.Exists) is not { } folder) return paths;
+        return paths.Length == 1
+            ? []
+            : throw new CommandException($"{folder} is a folder; name either one course's folder, or only files.");
+    }
 
     /// <summary>Finds the course, and the workbook's own files for it.</summary>
     /// <exception cref="CommandException">One of the two is missing.</exception>
     public RenderOptions Read(ParseResult arguments)
     {
-        var givenPath = arguments.GetValue(Argument);
-        var path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(givenPath ?? "."));
-        var singlePage = Directory.Exists(path) ? null : path;
-        if (singlePage is not null)
-        {
-            CheckFile(givenPath!);
-            // Follow a link, because the course around the real file may withhold its solutions.
-            singlePage = File.ResolveLinkTarget(singlePage, returnFinalTarget: true)?.FullName ?? singlePage;
-        }
+        var givenPath = arguments.GetValue(Argument)?.FirstOrDefault();
+        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(givenPath ?? "."));
+        if (!Directory.Exists(folder)) throw new CommandException(ExplainNonFolder(givenPath!));
 
-        var folder = Path.GetDirectoryName(singlePage) ?? path;
         var cloneRoot = RepositoryRoot.FindOrNull(folder);
-        var shouldSearchUpward =
-            givenPath is null || singlePage is not null || folder == Path.Join(cloneRoot, "notebooks");
+        var shouldSearchUpward = givenPath is null || folder == Path.Join(cloneRoot, "notebooks");
         var root = shouldSearchUpward ? CourseFolder.FindEnclosing(folder) : folder;
         if (root == cloneRoot && InstalledTool.IsThisProcess)
         {
-            var command = arguments.CommandResult.Command.Name;
-            if (singlePage is not null)
-                command += $" {SiteRenderer.QuotePath(Course.GetRelativePath(root, singlePage))}";
             throw new CommandException(
                 "A clone's notebooks need the clone's own program: in its folder, run "
-                + $"`dotnet run --project lib/Workbook.Cli -c Release -- {command}`.");
+                + $"`dotnet run --project lib/Workbook.Cli -c Release -- {arguments.CommandResult.Command.Name}`.");
         }
 
         var options = new RenderOptions
@@ -73,18 +67,18 @@ internal sealed class CourseArgument(bool acceptsFile)
         };
     }
 
-    private void CheckFile(string path)
+    private static void RejectOptions(ArgumentResult result)
+    {
+        if (result.Tokens.FirstOrDefault(token => token.Value.StartsWith('-')) is { } option)
+            result.AddError($"Unrecognized command or argument '{option.Value}'.");
+    }
+
+    private static string ExplainNonFolder(string path)
     {
         if (!File.Exists(path))
-            throw new CommandException(
-                $"{path} does not exist; name a course's folder, or run `workbook render FILE.ipynb` for one page.");
-        if (!CourseFolder.IsPage(path))
-            throw new CommandException(acceptsFile
-                ? $"{path} can't become a page; name an .ipynb, .dib or .md file, or a course's folder."
-                : $"{path} is not a folder; name a course's folder.");
-        if (!acceptsFile)
-            throw new CommandException(
-                $"{path} is not a folder; name a course's folder, or run "
-                + $"`workbook render {SiteRenderer.QuotePath(path)}` for a page that needs no server.");
+            return $"{path} does not exist; name a course's folder, or run `workbook render FILE.ipynb` for one page.";
+        if (!CourseFolder.IsPage(path)) return $"{path} is not a folder; name a course's folder.";
+        return $"{path} is not a folder; name a course's folder, or run "
+            + $"`workbook render {SiteRenderer.QuotePath(path)}` for a page that needs no server.";
     }
 }

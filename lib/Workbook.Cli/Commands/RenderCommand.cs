@@ -2,10 +2,11 @@ using System.CommandLine;
 using Workbook.Kernel.Notebooks;
 using Workbook.Kernel.Running;
 using Workbook.Site.Publishing;
+using Workbook.Site.Standalone;
 
 namespace Workbook.Cli.Commands;
 
-/// <summary><c>workbook render</c>: makes a course's site, or one notebook's page.</summary>
+/// <summary><c>workbook render</c>: makes a course's site, or one file per notebook.</summary>
 internal static class RenderCommand
 {
     private const string OldSiteKept = "The old site is unchanged, so it still has what you have withdrawn since. "
@@ -19,7 +20,8 @@ internal static class RenderCommand
 
     private static readonly Option<string?> Output = new("--output", "-o")
     {
-        Description = "The folder to write to. Default: site in a course's folder, or NAME-site beside a file.",
+        Description = "The folder to write to, or NAME.html for one file. "
+            + "Default: site in a course's folder, or a file's own folder.",
         HelpName = "DIR",
     };
     private static readonly Option<string[]> Only = new("--only")
@@ -30,6 +32,11 @@ internal static class RenderCommand
     private static readonly Option<bool> NoCache = new("--no-cache")
     {
         Description = "Run our lectures again, even if they have not changed.",
+    };
+
+    private static readonly Option<bool> Solutions = new("--solutions")
+    {
+        Description = "Keep the solutions in the page of a file. A course decides that in course.yml.",
     };
 
     private static readonly Option<bool> Strict = new("--strict")
@@ -55,9 +62,9 @@ internal static class RenderCommand
 
     public static Command Create()
     {
-        var command = new Command("render", "Run a course or a single notebook, and turn it into web pages.")
+        var command = new Command("render", "Run a course or single notebooks, and turn them into web pages.")
         {
-            Course.Argument, Output, Url, Only, NoCache, Strict, Jobs,
+            Course.Argument, Output, Url, Only, NoCache, Solutions, Strict, Jobs,
         };
         Limits.AddTo(command);
         command.SetAction(RenderAsync);
@@ -72,6 +79,12 @@ internal static class RenderCommand
         var interruptMessage = "Interrupted; the site is unchanged.";
         try
         {
+            if (Course.ReadFiles(arguments) is [_, ..] files)
+            {
+                interruptMessage = "Interrupted; each page is either finished or unchanged.";
+                return await RenderFilesAsync(files, arguments, cancellationToken);
+            }
+
             var options = ReadOptions(arguments);
             var reader = new WaitingReader(AnnounceFirstPage)
             {
@@ -102,13 +115,30 @@ internal static class RenderCommand
         }
     }
 
+    private static Task<int> RenderFilesAsync(string[] files, ParseResult arguments, CancellationToken token)
+    {
+        foreach (var option in (Option[])[Only, Url])
+        {
+            if (arguments.GetResult(option) is not null)
+                throw new CommandException($"{option.Name} is for a course; leave it out, or name a course's folder.");
+        }
+
+        return FileRender.RunAsync(files, ApplyArguments, token);
+
+        StandaloneOptions ApplyArguments(StandaloneOptions options) => options with
+        {
+            Output = arguments.GetValue(Output),
+            PublishesSolutions = arguments.GetValue(Solutions),
+            IsStrict = arguments.GetValue(Strict),
+            Limits = Limits.Read(arguments),
+            ReportSetAside = RenderScreen.PrintLine,
+        };
+    }
+
     private static void PrintResult(RenderResult result)
     {
-        foreach (var file in result.PublishedFiles) Console.WriteLine(RenderScreen.Sanitize($"Also published: {file}"));
-        foreach (var note in result.Notes) Console.WriteLine(RenderScreen.Sanitize(note));
-        foreach (var warning in result.Warnings) Console.Error.WriteLine(RenderScreen.Sanitize($"Warning: {warning}"));
-        foreach (var failure in result.Failures) Console.Error.WriteLine(RenderScreen.Sanitize(failure));
-
+        var published = result.PublishedFiles.Select(file => $"Also published: {file}");
+        RenderScreen.PrintRemarks(published.Concat(result.Notes), result.Warnings, result.Failures);
         if (result.KeptOldSite) Console.WriteLine(OldSiteKept);
         else Console.WriteLine(result.StartPage);
         Console.WriteLine(result.Summary);
@@ -116,6 +146,9 @@ internal static class RenderCommand
 
     private static RenderOptions ReadOptions(ParseResult arguments)
     {
+        if (arguments.GetValue(Solutions))
+            throw new CommandException("--solutions is for files; a course needs “solutions: true” in course.yml.");
+
         var options = Course.Read(arguments);
         var only = arguments.GetValue(Only) ?? [];
         return options with

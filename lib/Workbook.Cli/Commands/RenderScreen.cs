@@ -12,7 +12,7 @@ internal static class RenderScreen
 {
     private const string EraseBelowCursor = "\e[J";
 
-    public static Task<RenderResult> ShowAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
+    public static Task<T> ShowAsync<T>(Func<IProgress<RenderProgress>, Task<T>> render) =>
         Console.IsOutputRedirected ? render(new LineReporter()) : ShowBarsAsync(render);
 
     /// <summary>Writes a line during a render. On a terminal, it appears above the bars.</summary>
@@ -23,7 +23,16 @@ internal static class RenderScreen
         else AnsiConsole.Write(new ControlCode($"{EraseBelowCursor}{Sanitize(line)}\n"));
     }
 
-    private static Task<RenderResult> ShowBarsAsync(Func<IProgress<RenderProgress>, Task<RenderResult>> render) =>
+    /// <summary>Writes the sentences that follow a render, each on its own line.</summary>
+    public static void PrintRemarks(
+        IEnumerable<string> notes, IEnumerable<string> warnings, IEnumerable<string> failures)
+    {
+        foreach (var note in notes) Console.WriteLine(Sanitize(note));
+        foreach (var warning in warnings) Console.Error.WriteLine(Sanitize($"Warning: {warning}"));
+        foreach (var failure in failures) Console.Error.WriteLine(Sanitize(failure));
+    }
+
+    private static Task<T> ShowBarsAsync<T>(Func<IProgress<RenderProgress>, Task<T>> render) =>
         AnsiConsole.Progress()
             .Columns(
                 new TaskDescriptionColumn { Alignment = Justify.Left },

@@ -83,7 +83,8 @@ public static class PageRenderer
         RenderAsync<GlossaryDocument>(
             new() { [nameof(GlossaryDocument.Site)] = site, [nameof(GlossaryDocument.Page)] = page });
 
-    private static async Task<string> RenderAsync<TDocument>(Dictionary<string, object?> parameters)
+    /// <summary>The HTML of a component with these parameters.</summary>
+    internal static async Task<string> RenderAsync<TDocument>(Dictionary<string, object?> parameters)
         where TDocument : IComponent
     {
         await using var services = new ServiceCollection().BuildServiceProvider();

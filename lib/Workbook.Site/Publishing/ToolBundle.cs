@@ -77,6 +77,20 @@ internal static class ToolBundle
         }
     }
 
+    /// <summary>Unpacks all that a page without a site can need: recordings and MathJax.</summary>
+    public static void UnpackForFiles(string archive, string folder)
+    {
+        using var zip = ZipFile.OpenRead(archive);
+        var entries = zip.Entries.Where(entry => entry.Name == PinnedScript.MathJax.Name
+            || entry.FullName.StartsWith("data/recordings/", StringComparison.Ordinal));
+        foreach (var entry in entries)
+        {
+            var file = Path.Combine(folder, entry.FullName);
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            entry.ExtractToFile(file);
+        }
+    }
+
     private static bool IsNeeded(string path)
     {
         var segments = path.Split('/');

@@ -25,8 +25,11 @@ export function writeText(place, text, ...moreContent) {
 
 const pageScript = /** @type {HTMLScriptElement} */ (document.currentScript);
 
+// A page that is one file holds its script, and all that it loads later (standalone.js).
+export const isStandalone = !pageScript.src;
+
 // The address of the site's folder, and those of our scripts that a page loads later.
-export const siteFolder = new URL("..", pageScript.src).href;
+export const siteFolder = isStandalone ? "embedded:/" : new URL("..", pageScript.src).href;
 export const scriptAddresses = /** @type {Record<string, string>} */ (pageScript.dataset);
 
 // Some hosts answer with a page when a script or a picture is missing.

@@ -30,7 +30,8 @@ internal static class LicenseText
         #{ReadResource("NOTICES.md")}
         """;
 
-    private static string ReadResource(string name)
+    /// <summary>The text of <c>LICENSE</c> or <c>NOTICES.md</c>.</summary>
+    public static string ReadResource(string name)
     {
         using var reader = new StreamReader(typeof(LicenseText).Assembly.GetManifestResourceStream(name)!);
         return reader.ReadToEnd();

@@ -104,6 +104,12 @@ public static class SiteAssets
     /// <summary>The site's colors alone, for a page that can load no style.</summary>
     internal static string Colors => JoinStyles(ColorStyles);
 
+    /// <summary>The style of a page that is one file. It is not minified, to save time.</summary>
+    internal static string StandaloneStyle => Bundles["workbook.css"] + JoinStyles(["standalone"]);
+
+    /// <summary>The script of such a page.</summary>
+    internal static string StandaloneScript => new Draw.ScriptJoiner(ReadAsset).Join("script/standalone.js");
+
     /// <summary>The script that says when a page's style or script is missing.</summary>
     public static string MissingScript { get; } = ReadHeadScript("missing.js");
 

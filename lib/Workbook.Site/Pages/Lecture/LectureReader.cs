@@ -87,20 +87,22 @@ public static partial class LectureReader
         IEnumerable<string> lectures,
         SourceLinks? sources,
         GlossaryWords? words,
-        Course? course = null)
+        Course? course = null,
+        PageSetting? setting = null)
     {
         var ids = new PageIds();
         var symbols = new SymbolTable(sources);
         var search = new SearchRecords(card.Href, card.Title);
         var highlighter = new CodeHighlighter(Path.GetDirectoryName(Path.GetFullPath(notebook.Path))!, symbols)
         {
-            Library = course is null ? null : LibraryFiles.PathIn(course.WorkbookRoot),
+            HiddenSetup = setting?.HiddenSetup ?? "",
+            Library = setting?.Library ?? (course is null ? null : LibraryFiles.PathIn(course.WorkbookRoot)),
             OtherCode = notebook.Cells.Where(cell => cell is { Kind: CellKind.Code, WhyNotRun: not null })
                 .Select(cell => cell.Source),
         };
         var file = course?.PublicPathOf(notebook.Path) ?? "notebooks/";
         var folder = string.Join('/', file.Split('/').SkipLast(1));
-        var links = new PageLinks(lectures.ToHashSet(), course) { Folder = folder };
+        var links = new PageLinks(lectures.ToHashSet(), course) { Folder = folder, Resolver = setting?.Resolver };
         var markdown = new MarkdownText(ids, highlighter, links, search, words?.For(card.Name));
         var sharedParts = new SharedParts();
         var outputs = new OutputReader(

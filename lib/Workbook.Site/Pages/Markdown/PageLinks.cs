@@ -13,7 +13,20 @@ public sealed record PageLink(string Written, string Href, string? File = null, 
 {
     /// <summary>Its line in the author's file; null when that is unknown.</summary>
     public string? Place { get; init; }
+
+    /// <summary>The warning about this link in the file with this label.</summary>
+    internal FileWarning Warn(string label, string problem)
+    {
+        var place = Place is null ? label : $"{label}, {Place}";
+        return new(label, problem, $"{place}: the link “{Written}” {problem}.");
+    }
 }
+
+/// <summary>Finds the target of a relative address.</summary>
+/// <param name="url">The address as the author wrote it.</param>
+/// <param name="path">Its path, without escapes.</param>
+/// <param name="fragment">Its escaped fragment with the <c>#</c>; or empty.</param>
+internal delegate PageLink ResolvePath(string url, string path, string fragment);
 
 /// <summary>
 /// Turns the addresses in a notebook into addresses in the site. It never looks at the disk, so a
@@ -36,6 +49,9 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
 
     /// <summary>The public path of the folder in which relative addresses begin.</summary>
     public string Folder { get; init; } = "notebooks";
+
+    /// <summary>Takes the place of the site's rules for relative paths; null keeps them.</summary>
+    public ResolvePath? Resolver { get; init; }
 
     /// <summary>The attachments of the current cell.</summary>
     public IReadOnlyDictionary<string, string>? Attachments { get; set; }
@@ -67,10 +83,18 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         LinkRegex().Replace(
             html, link => link.Groups["href"].Value == href ? link.Groups["words"].Value : link.Value);
 
+    /// <summary>Whether a site shows the file with this public path as a page of code.</summary>
+    public static bool HasSourcePage(string file) => Path.GetExtension(file) switch
+    {
+        ".cs" or ".js" or ".razor" => file.StartsWith("lib/", StringComparison.Ordinal),
+        var extension => extension == ".sol",
+    };
+
     private string RegisterLink(PageLink link)
     {
         _links.Add(link);
-        return link.Href;
+        // A site unlinks a broken address later, when it checks its links.
+        return Resolver is not null && link.Problem is not null ? LeftOutHref : link.Href;
     }
 
     private string ResolveAttachment(string url)
@@ -90,6 +114,8 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         var path = Uri.UnescapeDataString(pathAndQuery[0]);
         var query = pathAndQuery.Length == 2 ? "?" + pathAndQuery[1] : "";
         if (path.Length == 0) return new(url, escapedFragment);
+        if (Resolver is not null)
+            return Path.IsPathRooted(path) ? RefuseUrl(url) : Resolver(url, path, escapedFragment);
         if (ResolveSegments(path) is not { } segments) return RefuseUrl(url);
 
         var file = string.Join('/', segments);
@@ -100,10 +126,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         if (NotebookFile.IsMarkdown(file))
             return new(url, SourcePlace.PageOf(file) + (hasFragment ? escapedFragment : "#top"), file);
 
-        var extension = Path.GetExtension(file);
-        var isLibrarySource = segments is ["lib", ..] && extension is ".cs" or ".js" or ".razor";
-        if (isLibrarySource || extension == ".sol")
-            return new(url, SourcePlace.PageOf(file) + (hasFragment ? fragment : "#L1"), file);
+        if (HasSourcePage(file)) return new(url, SourcePlace.PageOf(file) + (hasFragment ? fragment : "#L1"), file);
 
         var escapedPath = string.Join('/', segments.Select(Uri.EscapeDataString));
         return new(url, FilesFolder + escapedPath + fragment, file);
@@ -143,10 +166,12 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     }
 
     /// <summary>Keeps only the file's name, because the rest of the path may be private.</summary>
-    private static PageLink RefuseUrl(string url)
+    private PageLink RefuseUrl(string url)
     {
         var fileName = url.Split('/', '\\')[^1];
-        const string problem = "leaves the course's folder; copy the file into it and use a relative path";
+        var problem = Resolver is null
+            ? "leaves the course's folder; copy the file into it and use a relative path"
+            : "is an absolute path; write one that starts at the notebook's folder";
         return new($"…/{fileName}", Href: "", Problem: problem);
     }
 

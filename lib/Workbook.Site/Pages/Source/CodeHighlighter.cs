@@ -45,6 +45,9 @@ internal sealed class CodeHighlighter
         _symbols = symbols;
     }
 
+    /// <summary>The <c>#r</c> and <c>using</c> lines of the cells that the page lacks.</summary>
+    public string HiddenSetup { get; init; } = "";
+
     /// <summary>The file that any <c>#r</c> of the workbook's library means; or null.</summary>
     public string? Library { get; init; }
 
@@ -61,7 +64,8 @@ internal sealed class CodeHighlighter
     public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells)
     {
         if (cells.Count == 0) return [];
-        var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, ScriptOptions).GetCompilationUnitRoot())
+        var roots = cells.Prepend(HiddenSetup)
+            .Select(cell => CSharpSyntaxTree.ParseText(cell, ScriptOptions).GetCompilationUnitRoot())
             .ToList();
         var references = roots.SelectMany(root => root.GetReferenceDirectives())
             .Where(reference => !LibraryPackages.NeedsRestore(reference.File.ValueText))
@@ -110,7 +114,7 @@ internal sealed class CodeHighlighter
         var tree = CSharpSyntaxTree.ParseText(text, ScriptOptions);
         var model = _emptyCompilation.AddSyntaxTrees(tree).GetSemanticModel(tree);
         var spans = CodeColors.Of(tree.GetRoot(), ColorOf).ToArray();
-        var marks = _symbols?.MarkNames(model);
+        var marks = _symbols?.MarkNames(model, start: _preamble.Length);
         var html = cellSpans.Select(part => CodePainter.Paint(text, part, spans, marks));
         return (html.ToArray(), model.Compilation);
 

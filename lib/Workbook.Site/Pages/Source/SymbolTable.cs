@@ -35,11 +35,11 @@ internal sealed class SymbolTable(SourceLinks? sources)
         }
     }
 
-    /// <summary>The marks for a script's names, by start position.</summary>
-    public IReadOnlyDictionary<int, SymbolMark> MarkNames(SemanticModel model)
+    /// <summary>The marks for a script's names from a place on, by start position.</summary>
+    public IReadOnlyDictionary<int, SymbolMark> MarkNames(SemanticModel model, int start = 0)
     {
         var marks = new Dictionary<int, SymbolMark>();
-        foreach (var token in model.SyntaxTree.GetRoot().DescendantTokens())
+        foreach (var token in model.SyntaxTree.GetRoot().DescendantTokens().SkipWhile(token => token.SpanStart < start))
         {
             if (!token.IsKind(SyntaxKind.IdentifierToken) || SymbolOf(token, model) is not { } symbol) continue;
 

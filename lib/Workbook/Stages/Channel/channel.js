@@ -4,6 +4,7 @@
 //   ask(topic, question, tell)  gives the answer. During a long wait, `tell` hears of a download
 //                               ({ share, amount }) or of a way to give up ({ stop }).
 //   whyNot                      says why nobody answers; empty while somebody does.
+//   isOnlyForReading            is true in a page that is one file, where no cell can ever run.
 //   reach()                     looks for the other side, and updates `whyNot`.
 //   starting                    is the sentence for the wait before the first answer.
 //   hasLinks                    is true if the page's address can be passed on.
@@ -42,7 +43,8 @@ export function followChoice(channel, question, show) {
 // A page has the library. It has the class of a cell only after the reader has run that cell.
 function openPageChannel(page, needsCells) {
   let whyNot = "";
-  if (needsCells) whyNot = "its class is declared in a cell. Run that cell to make it live.";
+  if (page?.isOnlyForReading) whyNot = "this file can't run C#.";
+  else if (needsCells) whyNot = "its class is declared in a cell. Run that cell to make it live.";
   else if (!page?.ask) whyNot = "this page can't run .NET. The finished site can.";
 
   const starting = "The real system is loading into this page…";

@@ -38,6 +38,7 @@ export class ProposalQuestion {
 
   // An output in an editor can't run cells, so it says how to do that.
   offerRun({ old, replacement }) {
+    if (this.channel.isOnlyForReading) return;
     if (!this.channel.runEdit) {
       const advice = "To see it run, make this change in the notebook's “Build it”, and run that cell and its check.";
       return this.actions.before(tag("p", { class: "cl-text cl-note" }, advice));

@@ -1,4 +1,4 @@
-import { isMissing, siteFolder } from "../element.js";
+import { isMissing, isStandalone, siteFolder } from "../element.js";
 import { offline } from "./offline.js";
 /** @import { ButtonAction, Download, DownloadProgress, LoadedScript, OnProgress, Transfer } from "../types.js" */
 
@@ -99,8 +99,20 @@ export const downloads = (function downloads() {
     }
   }
 
+  // A page that is one file holds each script as gzip in Base64 (PackedScript.cs).
+  /** @param {string} url */
+  async function unpack(url) {
+    const packed = document.querySelector(`script[data-file="${url.slice(siteFolder.length)}"]`);
+    if (!packed) throw new DownloadError("This file lacks that part.");
+    const text = atob(packed.textContent);
+    const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index));
+    const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
+    return new Response(stream, { headers: { "content-type": "text/javascript;charset=utf-8" } }).blob();
+  }
+
   /** @type {(url: string, file: Transfer, integrity?: string) => Promise<LoadedScript>} */
   async function fetchAndRun(url, file, integrity) {
+    if (isStandalone) return runBlob(await unpack(url));
     const integrityCheck = integrity ? { integrity, crossOrigin: "anonymous" } : {};
     if (location.protocol === "file:") return runScript(url, integrityCheck);
     const stored = await offline.read(url);

@@ -1,4 +1,4 @@
-import { element, isMissing, scriptAddresses, siteFolder } from "../element.js";
+import { element, isMissing, isStandalone, scriptAddresses, siteFolder } from "../element.js";
 import { offlineCacheName, offlinePageKey } from "./offline-names.js";
 
 // Stores each visited page with its files, so that service-worker.js can show it without a network.
@@ -7,7 +7,8 @@ import { offlineCacheName, offlinePageKey } from "./offline-names.js";
 export const offline = (function offline() {
   // The pages of `workbook serve` are always new, and must go when the server ends.
   const isServed = document.querySelector("script[src='/_live/live.js']") !== null;
-  const isOn = location.protocol !== "file:" && "serviceWorker" in navigator && "caches" in window && !isServed;
+  const isOn = !isStandalone && !isServed && location.protocol !== "file:"
+    && "serviceWorker" in navigator && "caches" in window;
   const needsHeader = "workbook-needs";
   const openCache = () => caches.open(offlineCacheName(siteFolder));
   /** @param {string} address */

@@ -1,6 +1,7 @@
 import { answers } from "../storage/answers.js";
 import { cellText } from "../storage/cell-text.js";
 import { savedCode } from "../storage/code-store.js";
+import { isStandalone } from "../element.js";
 import { progress } from "../storage/progress-store.js";
 import { chooseRunner, runner } from "../cells/runner.js";
 
@@ -9,6 +10,7 @@ import { chooseRunner, runner } from "../cells/runner.js";
 (function connectOutputs() {
   const page = progress.page ?? "index";
   window.workbookPage = {
+    isOnlyForReading: isStandalone,
     remembers: challenge => progress.read().challenges.includes(challenge),
     remember: challenge => progress.update(state => state.challenges.push(challenge)),
     choiceFor: question => answers.to(page, question)?.choice,

@@ -1,4 +1,4 @@
-import { element, siteFolder } from "../element.js";
+import { element, isStandalone, siteFolder } from "../element.js";
 /** @import { Answer, ItemChanges } from "../types.js" */
 
 // The key under which this course keeps a part of the reader's work. ../../early.js sets the suffix.
@@ -173,7 +173,7 @@ export const saveInBrowser = (function sharedStorage() {
   }
 
   try {
-    if (location.protocol === "file:" && !isShared()) openFrame();
+    if (location.protocol === "file:" && !isStandalone && !isShared()) openFrame();
   } catch {
     toggleWarning(true);
   }

@@ -1,0 +1,82 @@
+using Microsoft.AspNetCore.StaticFiles;
+using Workbook.Kernel.Notebooks;
+using Workbook.Site.Pages;
+using Workbook.Site.Publishing;
+
+namespace Workbook.Site.Standalone;
+
+/// <summary>
+/// Puts the pictures and files that a page links to into their addresses, under the rules of a
+/// course. Unlike in a course, they may lie above the notebook's folder.
+/// </summary>
+/// <param name="course">A course whose root is the notebook's folder.</param>
+/// <param name="notebook">The notebook's full path.</param>
+internal sealed class EmbeddedFiles(Course course, string notebook)
+{
+    /// <summary>The limit for all files of one page. Browsers become slow beyond it.</summary>
+    public const int MaxMegabytes = 50;
+
+    private readonly SortedSet<string> _names = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _linkedPages = new(StringComparer.Ordinal);
+    private long _byteCount;
+
+    /// <summary>The files that the page holds, from the notebook's folder on.</summary>
+    public IReadOnlyCollection<string> Names => _names;
+
+    /// <summary>The other pages that it names. Their links have become plain text.</summary>
+    public IReadOnlyCollection<string> LinkedPages => _linkedPages;
+
+    /// <inheritdoc cref="ResolvePath"/>
+    public PageLink Resolve(string url, string path, string fragment)
+    {
+        if (path.Any(char.IsControl)) return new(url, Href: "", Problem: "names no file; correct it");
+
+        var file = Path.GetFullPath(Path.Join(course.Root, path.Replace('\\', '/')));
+        if (file == notebook) return new(url, fragment.Length > 0 ? fragment : "#top");
+
+        // The rules apply only on the way down, so the notebook's own folders may have any name.
+        var name = Course.GetRelativePath(course.Root, file);
+        var steps = name.Split('/').ToLookup(segment => segment == "..");
+        var top = Path.GetFullPath(Path.Join([course.Root, .. steps[true]]));
+        var pathFromTop = string.Join('/', steps[false]);
+        var isPage = CourseFolder.IsText(file) || Path.GetExtension(file).ToLowerInvariant() is ".html" or ".htm";
+        if (isPage || PageLinks.HasSourcePage(pathFromTop) || Directory.Exists(file))
+        {
+            _linkedPages.Add(name);
+            return new(url, PageLinks.LeftOutHref);
+        }
+
+        var publicPath = course.Policy.AuthorPrefix + pathFromTop;
+        var problem = SiteLinks.FindPublishProblem(course with { Root = top }, publicPath);
+        return problem is null ? Embed(url, file, name, fragment) : new(url, Href: "", Problem: problem);
+    }
+
+    private PageLink Embed(string url, string file, string name, string fragment)
+    {
+        byte[] bytes;
+        try
+        {
+            if (_byteCount + new FileInfo(file).Length > MaxMegabytes * 1_000_000L)
+            {
+                var problem = $"would bring the page's files above {MaxMegabytes} MB; "
+                    + "make the file smaller, or link to a copy on the web";
+                return new(url, Href: "", Problem: problem);
+            }
+
+            bytes = KernelSecret.RemoveFrom(File.ReadAllBytes(file));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return new(url, Href: "", Problem: "leads to a file that can't be read; check its permissions");
+        }
+
+        _byteCount += bytes.Length;
+        _names.Add(name);
+        if (!new FileExtensionContentTypeProvider().TryGetContentType(file, out var type))
+            type = "application/octet-stream";
+
+        // With the name, embedded-files.js lets a reader save the file.
+        var start = $"data:{type};name={Uri.EscapeDataString(Path.GetFileName(file))};base64,";
+        return new(url, start + Convert.ToBase64String(bytes) + fragment, name);
+    }
+}

@@ -1,0 +1,225 @@
+using AngleSharp.Html.Parser;
+using Workbook.Cells;
+using Workbook.Kernel.Notebooks;
+using Workbook.Site.Standalone;
+using Workbook.Site.Tests.Publishing;
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+using static Workbook.Site.Tests.Standalone.NotebookFolder;
+
+namespace Workbook.Site.Tests.Standalone;
+
+/// <summary>What the page of <c>workbook render FILE</c> holds, and what it doesn't.</summary>
+public sealed class StandalonePageTests : IDisposable
+{
+    private const string Secret = "Xyzzy";
+
+    private readonly NotebookFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(".")]
+    [InlineData("course/week 2")]
+    [InlineData("_drafts/submissions")]
+    public async Task Only_the_page_is_written_and_only_its_picture_is_embedded(string folder)
+    {
+        _folder.Write("course/course.yml", "pages: [gone]\nfiles: ['**']");
+        string[] neighbors = ["broken.ipynb", "other.dib", "exam.md", "exam.qmd", "old.html", "_key.txt", ".env"];
+        foreach (var name in neighbors.Append("marks.csv")) _folder.Write($"{folder}/{name}", Secret);
+        _folder.Write($"{folder}/a.png", "Plugh");
+        var links = string.Concat(neighbors.Select(name => $"[link]({name}) "));
+        var file = _folder.Write(
+            $"{folder}/Zoë's 笔记 #1.ipynb",
+            Text($"# Mine\n\n![a](a.png) {links}"),
+            Code("a", "#load \"marks.csv\"\nFile.ReadAllText(\"marks.csv\")"));
+        var oldEntries = ListEntries();
+
+        await _folder.RenderAsync(file);
+        var result = await _folder.RenderAsync(file);
+
+        Assert.Equal([Path.ChangeExtension(file, ".html")], ListEntries().Except(oldEntries));
+        Assert.Equal(2, _folder.Runs.Count);
+        Assert.Equal(["a.png"], result.EmbeddedFiles);
+        Assert.Contains("Plugh", ReadEverything(result.Page));
+        Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+        Assert.DoesNotContain(">link</a>", File.ReadAllText(result.Page));
+        Assert.Equal(2, result.Warnings.Count);
+
+        string[] ListEntries() => Directory.GetFileSystemEntries(_folder.Root, "*", SearchOption.AllDirectories);
+    }
+
+    [Theory]
+    [InlineData("05-raft.ipynb")]
+    [InlineData("missing.png")]
+    [InlineData("../../../../../../a.png")]
+    [InlineData("/etc/hostname")]
+    [InlineData("rules.html")]
+    [InlineData("..")]
+    [InlineData("../lib/Workbook/Raft.cs#L3")]
+    [InlineData("../grades/all.csv")]
+    [InlineData("answer.cs")]
+    [InlineData("a%00.png")]
+    public async Task A_link_that_becomes_plain_text_gets_one_sentence(string link)
+    {
+        _folder.Write("grades/all.csv", Secret);
+        _folder.Write("notes/answer.cs", $"// BEGIN SOLUTION\n{Secret}\n// END SOLUTION");
+
+        var result = await _folder.RenderAsync(_folder.Write("notes/mine.md", $"[link]({link})"));
+
+        Assert.Single(result.Warnings.Concat(result.Notes));
+        Assert.DoesNotContain(">link</a>", File.ReadAllText(result.Page));
+        Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
+    [Fact]
+    public async Task Pictures_and_files_may_lie_in_a_sister_folder()
+    {
+        _folder.Write("images/map.png", "Plugh");
+        _folder.Write("data/my paper.pdf", "Plover");
+        var file = _folder.Write("notes/mine.md", "![a](../images/map.png) [b](<../data/my paper.pdf>)");
+
+        var result = await _folder.RenderAsync(file);
+
+        Assert.Empty(result.Warnings);
+        Assert.Equal(["../data/my paper.pdf", "../images/map.png"], result.EmbeddedFiles);
+        Assert.Contains("PlughPlover", ReadEverything(result.Page));
+    }
+
+    [Fact]
+    public async Task A_huge_file_stays_out()
+    {
+        using (var film = File.Create(_folder.PathOf("film.mp4"))) film.SetLength(EmbeddedFiles.MaxMegabytes << 20);
+
+        var result = await _folder.RenderAsync(_folder.Write("mine.md", "[film](film.mp4)"));
+
+        Assert.Empty(result.EmbeddedFiles);
+        Assert.Contains("film.mp4", Assert.Single(result.Warnings));
+    }
+
+    [Fact]
+    public async Task Links_lead_to_the_pages_own_sections()
+    {
+        var file = _folder.Write("mine.md", "# Mine\n\n[a](#My-Part) [b](mine.md#My-Part) [c](#gone)\n\n## My part");
+
+        var result = await _folder.RenderAsync(file);
+
+        Assert.Contains("#gone", Assert.Single(result.Warnings));
+        Assert.DoesNotContain("#My-Part", File.ReadAllText(result.Page));
+    }
+
+    [Fact]
+    public async Task Removed_code_runs_but_no_byte_of_it_or_of_removed_outputs_is_in_the_file()
+    {
+        var shown = new StreamOutput(IsError: false, "Plugh");
+        var hidden = Shown(("text/html", $"<style>.{Secret} {{}}</style><!--later-->{Secret}<!--/later-->"));
+        _folder.Results.AddRange(Ran("a", hidden), Ran("b", shown), Ran("c", hidden));
+        _folder.Fail("d", $"The name {Secret} does not exist", $"line 1, column 1\n    {Secret}");
+        _folder.Fail("e", trace: $"at Find{Secret} in cell 2, line 1\nat cell 5, line 1");
+        var file = _folder.Write(
+            "mine.ipynb",
+            Text(Secret, CellTag.RemoveCell),
+            Code("a", $"using {Secret} = System.Text;\nconst string Key = \"{Secret}\";", CellTag.RemoveCell),
+            Code("b", $"// {Secret}\nint Find{Secret}() => 1;", CellTag.RemoveInput, CellTag.HideCell),
+            Code("c", "Key.Length", CellTag.RemoveOutput),
+            Code("d", $"{Secret}.Run();", CellTag.RemoveInput),
+            Code("e", "Run();"));
+
+        var result = await _folder.RenderAsync(file);
+
+        Assert.Equal(3, _folder.Runs[0].Cells.Count(cell => cell.Source.Contains(Secret)));
+        Assert.Equal(2, result.Failed);
+        Assert.Contains("Plugh", ReadEverything(result.Page));
+        Assert.Contains("cell 5, line 1", ReadEverything(result.Page));
+        Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
+    [Fact]
+    public async Task Saved_outputs_and_the_authors_folders_are_not_in_the_file()
+    {
+        var file = _folder.Write($"{Secret}/index.ipynb", $$"""
+            { "nbformat": 4, "nbformat_minor": 5, "metadata": {}, "cells": [
+              { "id": "a", "cell_type": "code", "metadata": {}, "source": "1", "execution_count": 1,
+                "outputs": [{ "output_type": "stream", "name": "stdout", "text": "{{Secret}}" }] }] }
+            """);
+        _folder.Results.Add(Ran("a", new StreamOutput(IsError: false, file)));
+
+        var result = await _folder.RenderAsync(file, options => options with { Output = _folder.PathOf("out") });
+
+        Assert.Equal(_folder.PathOf("out/index.html"), result.Page);
+        Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
+    [Theory]
+    [InlineData("course.yml", "solutions: true", false)]
+    [InlineData("course.yml", "solutions: false", true)]
+    [InlineData("course.yml", "solutions: [", false)]
+    [InlineData("course.yaml", "solutions: true", false)]
+    public async Task Only_the_option_publishes_solutions(string settingsFile, string settings, bool hasOption)
+    {
+        _folder.Write(settingsFile, settings);
+        var file = _folder.Write("week-2/lab.ipynb", Text("# Lab"), Code("a", Secret, CellTag.Solution));
+
+        var result = await _folder.RenderAsync(file, options => options with { PublishesSolutions = hasOption });
+
+        Assert.Equal(hasOption, ReadEverything(result.Page).Contains(Secret));
+        Assert.Equal(!hasOption, result.Notes.Any(note => note.Contains("--solutions")));
+        Assert.Empty(result.Warnings);
+    }
+
+    [Fact]
+    public async Task The_course_around_the_file_gives_its_language()
+    {
+        _folder.Write("course.yml", "language: pt-BR\npages: [gone]");
+
+        var result = await _folder.RenderAsync(_folder.Write("week-2/notes.md", "# Notas"));
+
+        Assert.Contains("<html lang=\"pt-BR\">", File.ReadAllText(result.Page));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Large_scripts_come_with_their_licenses_and_only_when_needed(bool hasChart, bool hasFormula)
+    {
+        if (hasChart) _folder.Results.Add(Ran("a", Shown(("application/vnd.plotly.v1+json", FigureJson))));
+        var file = _folder.Write("mine.ipynb", Text(hasFormula ? "$x^2$" : "x"), Code("a", "1"));
+
+        var page = new HtmlParser().ParseDocument(File.ReadAllText((await _folder.RenderAsync(file)).Page));
+
+        var licenses = page.QuerySelector(".site-foot")!.TextContent;
+        Assert.Contains("The Inter Project Authors", licenses);
+        Assert.Contains("SIL OPEN FONT LICENSE", licenses);
+        Assert.Equal((hasChart, hasChart), (HasScript("plotly"), licenses.Contains("Plotly Technologies")));
+        Assert.Equal(hasChart, licenses.Contains("Mapbox"));
+        Assert.Equal((hasFormula, hasFormula), (HasScript("mathjax"), licenses.Contains("MathJax Consortium")));
+
+        bool HasScript(string name) => page.QuerySelector($"script[data-file*={name}]") is not null;
+    }
+
+    [Fact]
+    public async Task Without_MathJax_the_author_is_warned()
+    {
+        var file = _folder.Write("mine.md", "$x^2$");
+
+        var result = await _folder.RenderAsync(file, options => options with { Scripts = new StandInScripts(null) });
+
+        Assert.Contains("MathJax", Assert.Single(result.Warnings));
+    }
+
+    [Fact]
+    public async Task The_page_names_no_other_file_and_offers_nothing_that_it_cannot_do()
+    {
+        var (notebook, run) = Lecture();
+        _folder.Results.AddRange(run.Cells);
+
+        var result = await _folder.RenderAsync(_folder.Write("mine.ipynb", [.. notebook.Cells]));
+
+        var page = new HtmlParser().ParseDocument(File.ReadAllText(result.Page));
+        var addresses = page.QuerySelectorAll("[href], [src]")
+            .Select(element => element.GetAttribute("href") ?? element.GetAttribute("src")!);
+        Assert.All(addresses, address => Assert.Matches("^(#|data:|https?:|about:)", address));
+        Assert.Empty(page.QuerySelectorAll(".run-bar, .untried, .menu, .find, .to-review, dialog"));
+    }
+}
