@@ -4,6 +4,7 @@ interface Window {
   /** The site offers this to the library's outputs: stages.js writes it, and channel.js reads it. */
   workbookPage?: {
     ask?(topic: string, question: string, tell?: (wait: any) => void): Promise<string>;
+    isOnlyForReading: boolean;
     remembers(key: string): boolean;
     remember(key: string): void;
     load(key: string): string | undefined;

@@ -15,7 +15,7 @@ internal sealed class CourseArgument(bool acceptsFile)
         Description = "A folder with a course.yml"
             + (acceptsFile ? ", or .ipynb, .dib and .md files, each of which becomes one HTML file" : "")
             + ". Default: the course around the current folder.",
-        Arity = acceptsFile ? ArgumentArity.ZeroOrMore : ArgumentArity.ZeroOrOne,
+        Arity = ArgumentArity.ZeroOrMore,
         Validators = { RejectOptions },
     };
 
@@ -34,7 +34,10 @@ internal sealed class CourseArgument(bool acceptsFile)
     /// <exception cref="CommandException">One of the two is missing.</exception>
     public RenderOptions Read(ParseResult arguments)
     {
-        var givenPath = arguments.GetValue(Argument)?.FirstOrDefault();
+        var paths = arguments.GetValue(Argument) ?? [];
+        if (paths.Length > 1) throw new CommandException($"{paths[1]} is one path too many; name one course's folder.");
+
+        var givenPath = paths.FirstOrDefault();
         var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(givenPath ?? "."));
         if (!Directory.Exists(folder)) throw new CommandException(ExplainNonFolder(givenPath!));
 

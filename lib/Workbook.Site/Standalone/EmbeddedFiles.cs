@@ -16,12 +16,12 @@ internal sealed class EmbeddedFiles(Course course, string notebook)
     /// <summary>The limit for all files of one page. Browsers become slow beyond it.</summary>
     public const int MaxMegabytes = 50;
 
-    private readonly SortedSet<string> _names = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _addressesByName = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _linkedPages = new(StringComparer.Ordinal);
     private long _byteCount;
 
     /// <summary>The files that the page holds, from the notebook's folder on.</summary>
-    public IReadOnlyCollection<string> Names => _names;
+    public IReadOnlyCollection<string> Names => _addressesByName.Keys;
 
     /// <summary>The other pages that it names. Their links have become plain text.</summary>
     public IReadOnlyCollection<string> LinkedPages => _linkedPages;
@@ -34,8 +34,10 @@ internal sealed class EmbeddedFiles(Course course, string notebook)
         var file = Path.GetFullPath(Path.Join(course.Root, path.Replace('\\', '/')));
         if (file == notebook) return new(url, fragment.Length > 0 ? fragment : "#top");
 
-        // The rules apply only on the way down, so the notebook's own folders may have any name.
         var name = Course.GetRelativePath(course.Root, file);
+        if (_addressesByName.TryGetValue(name, out var address)) return new(url, address + fragment, name);
+
+        // The rules apply only on the way down, so the notebook's own folders may have any name.
         var steps = name.Split('/').ToLookup(segment => segment == "..");
         var top = Path.GetFullPath(Path.Join([course.Root, .. steps[true]]));
         var pathFromTop = string.Join('/', steps[false]);
@@ -71,12 +73,12 @@ internal sealed class EmbeddedFiles(Course course, string notebook)
         }
 
         _byteCount += bytes.Length;
-        _names.Add(name);
         if (!new FileExtensionContentTypeProvider().TryGetContentType(file, out var type))
             type = "application/octet-stream";
 
         // With the name, embedded-files.js lets a reader save the file.
         var start = $"data:{type};name={Uri.EscapeDataString(Path.GetFileName(file))};base64,";
-        return new(url, start + Convert.ToBase64String(bytes) + fragment, name);
+        _addressesByName[name] = start + Convert.ToBase64String(bytes);
+        return new(url, _addressesByName[name] + fragment, name);
     }
 }

@@ -1,10 +1,11 @@
+using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Standalone;
 
-/// <summary>The HTML of a page that is one file, and all that its author should know about it.</summary>
+/// <summary>The HTML of a page that is one file, and what its author should know.</summary>
 internal sealed record StandalonePage(string Html, EmbeddedFiles Files, IReadOnlyList<string> Warnings);
 
 /// <summary>Lays out a page that is one file.</summary>
@@ -12,31 +13,27 @@ internal sealed record StandalonePage(string Html, EmbeddedFiles Files, IReadOnl
 /// <param name="scripts">Finds MathJax.</param>
 internal sealed class StandaloneLayout(Course course, ScriptStore scripts)
 {
-    private const string SampleCode = """
-        var numbers = Enumerable.Range(1, 10).Select(number => number * 2).ToList();
-        Console.WriteLine($"{numbers.Count}");
-        numbers.Sum() + 1
-        """;
-
-    /// <summary>Most of the first layout's time goes into loading and compiling its own code.</summary>
-    private static Task? _warmUp;
+    private const int WarmUpCellCount = 3;
 
     /// <summary>The installed tool has the library beside itself, and so does a build.</summary>
     private static string Library => Path.Combine(AppContext.BaseDirectory, $"{LibraryFiles.Workbook}.dll");
 
-    /// <summary>Lays out a sample on another thread, once, while the first notebook runs.</summary>
-    public Task WarmUpAsync() => _warmUp ??= Task.Run(() =>
+    /// <summary>
+    /// Lays out a notebook's first code cells, and drops the result. Most of a first layout's time
+    /// goes into loading and compiling its own code, which can happen while the notebook runs.
+    /// </summary>
+    public async Task WarmUpAsync(Notebook notebook)
     {
-        Cell[] cells =
-        [
-            new("text", CellKind.Markdown, "# Title\n\nSome *words*.", Tags: []),
-            new("code", CellKind.Code, SampleCode, Tags: []),
-        ];
-        var notebook = new Notebook(Path.Combine(course.Root, "sample.ipynb"), cells);
-        var output = new Cells.StreamOutput(IsError: false, "10");
-        var run = new NotebookRun([new("code", CellOutcome.Succeeded, Reason: null, [output], default)], default);
-        return LayOutAsync(LectureReader.CreateCard(notebook, run), notebook, run, CancellationToken.None);
-    });
+        var codeCells = notebook.Cells.Where(cell => cell.IsFilledCode).Take(WarmUpCellCount).ToList();
+        if (codeCells.Count == 0) return;
+
+        var text = new Cell("text", CellKind.Markdown, "# Title\n\nSome *words*.", Tags: []);
+        var sample = notebook with { Cells = [text, .. codeCells] };
+        var output = new StreamOutput(IsError: false, "1");
+        var result = new CellRun(codeCells[0].Id, CellOutcome.Succeeded, Reason: null, [output], TimeSpan.Zero);
+        var run = new NotebookRun([result], TimeSpan.Zero);
+        await LayOutAsync(LectureReader.CreateCard(sample, run), sample, run, CancellationToken.None);
+    }
 
     public async Task<StandalonePage> LayOutAsync(
         LectureCard card, Notebook notebook, NotebookRun run, CancellationToken cancellationToken)

@@ -43,7 +43,7 @@ public sealed partial record StandaloneParts(
         var sites = notebook.Cells.SelectMany(cell => WebSiteRegex().Matches(WithoutComments(cell)));
         return new(
             headElements,
-            [.. laterScripts.AsParallel().AsOrdered().Select(script => PackedScript.ToHtml(script.Key, script.Value))],
+            [.. laterScripts.Select(script => PackedScript.ToHtml(script.Key, script.Value))],
             HasMathJax: mathJax is not null,
             EmbeddedLicenses.GetText(notices, page.Card.HasFigure, hasMathJax: mathJax is not null),
             [.. sites.Select(site => site.Value).Distinct()]);

@@ -11,6 +11,8 @@ internal sealed class StandaloneRenderer(StandaloneOptions options, RunNotebook 
 {
     private const int MaxNamedPages = 5;
 
+    private Task? _warmUp;
+
     /// <summary>Renders a notebook or a Markdown file. A failed cell is in the result.</summary>
     /// <exception cref="CommandException">The page can't be made or written.</exception>
     /// <exception cref="OperationCanceledException">The render was canceled.</exception>
@@ -29,6 +31,14 @@ internal sealed class StandaloneRenderer(StandaloneOptions options, RunNotebook 
         catch (NotebookException error)
         {
             throw new CommandException(error.Message, error);
+        }
+        catch (Exception error) when (error is InvalidOperationException
+            or ArgumentException
+            or IOException
+            or UnauthorizedAccessException)
+        {
+            // These errors of the runner and the parsers don't say which file they are about.
+            throw new CommandException($"{path} can't become a page: {error.Message}", error);
         }
     }
 
@@ -51,10 +61,10 @@ internal sealed class StandaloneRenderer(StandaloneOptions options, RunNotebook 
         var pageFile = new PageFile(file, options);
         pageFile.Prepare();
 
-        var warmUp = layout.WarmUpAsync();
+        _warmUp ??= Task.Run(() => layout.WarmUpAsync(notebook), CancellationToken.None);
         var run = await new CellRunner(course, options.Limits, runNotebook)
             .RunAsync(notebook, progress, cancellationToken);
-        await warmUp;
+        await _warmUp.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var card = CellRunner.CreateCard(text);
         var page = await layout.LayOutAsync(card, notebook, run, cancellationToken);
 

@@ -129,6 +129,7 @@ public sealed class PageFileTests : IDisposable
     [Theory, Slow]
     [InlineData("`workbook render mine.md`", "render", "--only", "mine.md")]
     [InlineData("`workbook render mine.md`", "serve", "mine.md")]
+    [InlineData("folder", "serve", ".", "mine.md")]
     [InlineData("`workbook render FILE", "render", "mine")]
     [InlineData("--only", "render", "mine.md", "--only", "mine")]
     [InlineData("--url", "render", "mine.md", "--url", "https://example.org")]

@@ -135,6 +135,22 @@ public sealed class StandalonePageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_protocols_recording_holds_no_removed_code()
+    {
+        var file = _folder.Write(
+            "mine.ipynb",
+            Code("a", $"string Key() => \"{Secret}\";", CellTag.RemoveCell),
+            Text("## Build it"),
+            Code("b", "class Server : Process { string Plugh() => Key(); }", CellTag.Protocol),
+            Code("c", "Explore.Runs(1, run => new Server())"));
+
+        var page = ReadEverything((await _folder.RenderAsync(file)).Page);
+
+        Assert.Contains("data-recording=\"", page);
+        Assert.DoesNotContain(Secret, page);
+    }
+
+    [Fact]
     public async Task Saved_outputs_and_the_authors_folders_are_not_in_the_file()
     {
         var file = _folder.Write($"{Secret}/index.ipynb", $$"""

@@ -141,8 +141,9 @@ export class Controls {
       else this.showRule();
     };
     const warning = without && h("small", {}, ` Now this can happen: ${stage.people.inText(harm)}.`);
+    const disabled = stage.channel.isOnlyForReading ? "" : null;
     const ruleSwitch = h("label", {},
-      h("input", { type: "checkbox", role: "switch", checked: !without, onchange: toggleRule }),
+      h("input", { type: "checkbox", role: "switch", checked: !without, disabled, onchange: toggleRule }),
       h("span", {}, h("b", {}, without ? "Rule off: " : "Rule on: "), words, warning));
     const attemptNote = h("p", { class: "sg-attempt" }, "A first attempt: one rule is missing.");
     patch(this.rule, without ? [ruleSwitch, attemptNote] : [ruleSwitch]);
