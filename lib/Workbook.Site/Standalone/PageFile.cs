@@ -8,7 +8,7 @@ using Workbook.Site.Publishing;
 
 namespace Workbook.Site.Standalone;
 
-/// <summary>The file of a notebook's page. It replaces only an earlier page of that notebook.</summary>
+/// <summary>A page's file. It replaces only an earlier page of the same notebook.</summary>
 /// <remarks>
 /// Its header has two hashes. The first is that of the relative path from the page to its notebook,
 /// so it gives away no folder's name, and stays right when both move. The second is that of the
@@ -40,7 +40,7 @@ internal sealed partial class PageFile
 
     public string FullPath { get; }
 
-    /// <summary>Makes sure that the page can be written, so that no notebook runs in vain.</summary>
+    /// <summary>Checks that the page can be written, so that no notebook runs in vain.</summary>
     /// <exception cref="CommandException">It can't.</exception>
     public void Prepare() => ExplainErrors(() =>
     {

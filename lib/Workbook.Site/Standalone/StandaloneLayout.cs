@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
@@ -11,7 +12,7 @@ internal sealed record StandalonePage(string Html, EmbeddedFiles Files, IReadOnl
 /// <summary>Lays out a page that is one file.</summary>
 /// <param name="course">A course whose root is the notebook's folder.</param>
 /// <param name="scripts">Finds MathJax.</param>
-internal sealed class StandaloneLayout(Course course, ScriptStore scripts)
+internal sealed partial class StandaloneLayout(Course course, ScriptStore scripts)
 {
     private const int WarmUpCellCount = 3;
 
@@ -66,6 +67,9 @@ internal sealed class StandaloneLayout(Course course, ScriptStore scripts)
                 + "with npm or from jsDelivr; render it again online.");
         }
 
+        if (page.Cells.SelectMany(cell => cell.Outputs).OfType<FigureOutput>().Any(NeedsMap))
+            warnings.Add($"{label}: a single file can't fetch the map under a chart; publish it in a course instead.");
+
         return new(html, files, warnings);
     }
 
@@ -85,4 +89,9 @@ internal sealed class StandaloneLayout(Course course, ScriptStore scripts)
 
         return FileWarning.Summarize(warnings);
     }
+
+    private static bool NeedsMap(FigureOutput figure) => MapTraceRegex().IsMatch(figure.Json);
+
+    [GeneratedRegex("\"type\": ?\"(scattergeo|choropleth|[a-z]+mapbox)\"")]
+    private static partial Regex MapTraceRegex();
 }

@@ -7,7 +7,7 @@ namespace Workbook.Site.Standalone;
 /// <param name="Home">The workbook's repository, or a folder with the needed parts of it.</param>
 internal sealed record StandaloneOptions(string Home)
 {
-    /// <summary>The pages' folder, or the file of the only page; null for each notebook's folder.</summary>
+    /// <summary>The pages' folder, or the only page's file; null for a notebook's folder.</summary>
     public string? Output { get; init; }
 
     public bool PublishesSolutions { get; init; }

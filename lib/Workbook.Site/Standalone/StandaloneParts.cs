@@ -5,7 +5,7 @@ using Workbook.Site.Pages;
 
 namespace Workbook.Site.Standalone;
 
-/// <summary>The parts that a page must hold itself, because it has no site to load them from.</summary>
+/// <summary>The parts that a page holds itself, because it has no site to load them from.</summary>
 /// <param name="HeadElements">The styles and scripts that its outputs share.</param>
 /// <param name="PackedScripts">The elements of the scripts that it needs only later.</param>
 /// <param name="HasMathJax">Whether MathJax is among them.</param>

@@ -97,7 +97,7 @@ internal sealed class StandaloneRenderer(StandaloneOptions options, RunNotebook 
         return new(folder, options.Home) { Policy = policy, Cover = cover };
     }
 
-    /// <summary>The language of the course around a folder; null if its settings can't be read.</summary>
+    /// <summary>The language of the course around a folder; null if it is unreadable.</summary>
     private string? FindLanguage(string folder)
     {
         var root = CourseFolder.FindEnclosing(folder);

@@ -3,6 +3,7 @@ using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Standalone;
 using Workbook.Site.Tests.Publishing;
+using Workbook.Tests.Conventions;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 using static Workbook.Site.Tests.Standalone.NotebookFolder;
@@ -142,7 +143,7 @@ public sealed class StandalonePageTests : IDisposable
             Code("a", $"string Key() => \"{Secret}\";", CellTag.RemoveCell),
             Text("## Build it"),
             Code("b", "class Server : Process { string Plugh() => Key(); }", CellTag.Protocol),
-            Code("c", "Explore.Runs(1, run => new Server())"));
+            Code("c", "Explore.Runs(1, run => new Server()).Play()"));
 
         var page = ReadEverything((await _folder.RenderAsync(file)).Page);
 
@@ -225,6 +226,29 @@ public sealed class StandalonePageTests : IDisposable
     }
 
     [Fact]
+    public async Task The_author_is_told_that_a_map_cannot_be_drawn()
+    {
+        const string map = """{"data":[{"type":"scattergeo"}]}""";
+        _folder.Results.Add(Ran("a", Shown(("application/vnd.plotly.v1+json", map))));
+
+        var result = await _folder.RenderAsync(_folder.Write("mine.ipynb", Code("a", "1")));
+
+        Assert.Contains("map", Assert.Single(result.Warnings));
+    }
+
+    [Fact, Slow]
+    public async Task Each_of_our_lectures_becomes_a_file_without_a_warning()
+    {
+        foreach (var lecture in Directory.GetFiles(Repository.FullPath("notebooks"), "*.ipynb"))
+        {
+            var result = await _folder.RenderAsync(
+                lecture, options => options with { Home = Repository.Root, Output = _folder.Root });
+
+            Assert.Empty(result.Warnings);
+        }
+    }
+
+    [Fact]
     public async Task The_page_names_no_other_file_and_offers_nothing_that_it_cannot_do()
     {
         var (notebook, run) = Lecture();
@@ -235,7 +259,7 @@ public sealed class StandalonePageTests : IDisposable
         var page = new HtmlParser().ParseDocument(File.ReadAllText(result.Page));
         var addresses = page.QuerySelectorAll("[href], [src]")
             .Select(element => element.GetAttribute("href") ?? element.GetAttribute("src")!);
-        Assert.All(addresses, address => Assert.Matches("^(#|data:|https?:|about:)", address));
+        Assert.All(addresses, address => Assert.Matches("^(#|data:|https?:)", address));
         Assert.Empty(page.QuerySelectorAll(".run-bar, .untried, .menu, .find, .to-review, dialog"));
     }
 }

@@ -39,8 +39,8 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     /// <summary>The site's folder for copies of linked files.</summary>
     public const string FilesFolder = "files/";
 
-    /// <summary>Stands for the address of a notebook that the course leaves out.</summary>
-    public const string LeftOutHref = "about:left-out";
+    /// <summary>Stands for an address that is left out. It causes no request.</summary>
+    public const string LeftOutHref = "data:,left-out";
 
     private readonly List<PageLink> _links = [];
 

@@ -14,7 +14,6 @@ function setUpFailedRow(row) {
   const firstForm = row.dataset.form ?? "whole";
   let isAsked = false;
   row.dataset.ready = "";
-  if (channel.isOnlyForReading) return;
   drawer.before(bar);
   bar.append(button("Step through this run", () => showReplay(firstForm)));
   // A row that was open from the start waits for its button.
