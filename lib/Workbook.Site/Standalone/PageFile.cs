@@ -140,9 +140,9 @@ internal sealed partial class PageFile
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
+            var reason = error is UnauthorizedAccessException ? "access is denied" : SiteFolder.ReasonOf(error);
             throw new CommandException(
-                $"{FullPath} can't be written ({SiteFolder.ReasonOf(error)}); choose another folder with --output.",
-                error);
+                $"{FullPath} can't be written ({reason}); choose another folder with --output.", error);
         }
     }
 
