@@ -46,18 +46,20 @@ internal sealed class LargeParts
     /// <summary>Writes a page in one step, with each part in the place of its stand-in.</summary>
     public void WritePage(string path, string html)
     {
-        var standIns = string.Join('|', _writersByStandIn.Keys.Select(Regex.Escape));
         var temporaryFile = PageWriter.NameTemporaryFile(path);
-        using (var page = File.CreateText(temporaryFile))
-        {
-            foreach (var piece in IsEmpty ? [html] : Regex.Split(html, $"({standIns})"))
-            {
-                if (_writersByStandIn.TryGetValue(piece, out var writePart)) writePart(page);
-                else page.Write(piece);
-            }
-        }
-
+        using (var page = File.CreateText(temporaryFile)) Write(page, html);
         BusyFiles.MoveFile(temporaryFile, path);
+    }
+
+    /// <summary>Writes HTML, with each part in the place of its stand-in.</summary>
+    public void Write(StreamWriter page, string html)
+    {
+        var standIns = string.Join('|', _writersByStandIn.Keys.Select(Regex.Escape));
+        foreach (var piece in IsEmpty ? [html] : Regex.Split(html, $"({standIns})"))
+        {
+            if (_writersByStandIn.TryGetValue(piece, out var writePart)) writePart(page);
+            else page.Write(piece);
+        }
     }
 
     /// <summary>A written page with its huge words cut short, for a search of its tags.</summary>
@@ -123,7 +125,8 @@ internal sealed class LargeParts
         return standIn;
     }
 
-    private string TakeBase64From(string text)
+    /// <summary>The text with stand-ins for its long runs of base 64.</summary>
+    public string TakeBase64From(string text)
     {
         if (text.Length < MinLength) return text;
 

@@ -11,7 +11,8 @@ namespace Workbook.Site.Standalone;
 /// </summary>
 /// <param name="course">A course whose root is the notebook's folder.</param>
 /// <param name="notebook">The notebook's full path.</param>
-internal sealed class EmbeddedFiles(Course course, string notebook)
+/// <param name="largeParts">Keeps large files until the page is written; null for none.</param>
+internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? largeParts)
 {
     /// <summary>The limit for all files of one page. Browsers become slow beyond it.</summary>
     public const int MaxMegabytes = 50;
@@ -78,7 +79,8 @@ internal sealed class EmbeddedFiles(Course course, string notebook)
 
         // With the name, embedded-files.js lets a reader save the file.
         var start = $"data:{type};name={Uri.EscapeDataString(Path.GetFileName(file))};base64,";
-        _addressesByName[name] = start + Convert.ToBase64String(bytes);
+        var content = Convert.ToBase64String(bytes);
+        _addressesByName[name] = start + (largeParts?.TakeBase64From(content) ?? content);
         return new(url, _addressesByName[name] + fragment, name);
     }
 }

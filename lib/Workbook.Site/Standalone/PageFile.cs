@@ -58,15 +58,15 @@ internal sealed partial class PageFile
     });
 
     /// <summary>Writes the page in one step. An edited old page is set aside.</summary>
-    /// <param name="html">The document without its doctype.</param>
+    /// <param name="page">The document without its doctype.</param>
     /// <param name="reportSetAside">Is told where an edited page has gone.</param>
     /// <exception cref="CommandException">The page can't be written.</exception>
-    public void Write(string html, Action<string>? reportSetAside) => ExplainErrors(() =>
+    public void Write(StandalonePage page, Action<string>? reportSetAside) => ExplainErrors(() =>
     {
         var temporaryFile = CreateTemporaryPath();
         try
         {
-            WriteWithHeader(temporaryFile, html);
+            WriteWithHeader(temporaryFile, page);
             CheckOwner();
             using var setAside = new SetAsideFolder(_folder, reportSetAside);
             if (File.Exists(FullPath) && IsEdited()) setAside.Add(_folder, Path.GetFileName(FullPath));
@@ -91,12 +91,12 @@ internal sealed partial class PageFile
     private string CreateHeader(string checksum) =>
         $"<!DOCTYPE html>\n<!-- Made by `workbook render`: notebook {_notebookHash}, checksum {checksum} -->\n";
 
-    private void WriteWithHeader(string path, string html)
+    private void WriteWithHeader(string path, StandalonePage page)
     {
         var headerLength = CreateHeader(new string('0', HashLength)).Length;
         using var file = new FileStream(path, FileMode.CreateNew) { Position = headerLength };
         using (var writer = new StreamWriter(file, new UTF8Encoding(), bufferSize: 1 << 15, leaveOpen: true))
-            writer.Write(html);
+            page.LargeParts.Write(writer, page.Html);
 
         file.Position = headerLength;
         var header = CreateHeader(HashRest(file));

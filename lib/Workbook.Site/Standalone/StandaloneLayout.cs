@@ -7,7 +7,8 @@ using Workbook.Site.Publishing;
 namespace Workbook.Site.Standalone;
 
 /// <summary>The HTML of a page that is one file, and what its author should know.</summary>
-internal sealed record StandalonePage(string Html, EmbeddedFiles Files, IReadOnlyList<string> Warnings);
+internal sealed record StandalonePage(
+    string Html, LargeParts LargeParts, EmbeddedFiles Files, IReadOnlyList<string> Warnings);
 
 /// <summary>Lays out a page that is one file.</summary>
 /// <param name="course">A course whose root is the notebook's folder.</param>
@@ -40,16 +41,12 @@ internal sealed partial class StandaloneLayout(Course course, ScriptStore script
         LectureCard card, Notebook notebook, NotebookRun run, CancellationToken cancellationToken)
     {
         var shown = ShownCells.Of(notebook, run);
-        var files = new EmbeddedFiles(course, notebook.Path);
-        var page = LectureReader.CreatePage(
-            LectureReader.WithRun(card, shown.Run),
-            shown.Notebook,
-            shown.Run,
-            lectures: [],
-            sources: null,
-            words: null,
-            course,
-            new PageSetting(files.Resolve, Library, shown.HiddenSetup));
+        card = LectureReader.WithRun(card, shown.Run);
+        var largeParts = new LargeParts();
+        var (page, files) = ReadPage(card, shown, largeParts);
+        // A packed script needs the parts themselves.
+        if (page.Scripts.Values.Any(largeParts.AreIn)) (page, files) = ReadPage(card, shown, largeParts: null);
+
         var mathJax = page.HasFormula ? await scripts.FindAsync(PinnedScript.MathJax, cancellationToken) : null;
         var parts = StandaloneParts.Of(page, shown.Notebook, course.Cover.Notices, mathJax);
         var html = await PageRenderer.RenderAsync<StandaloneDocument>(new()
@@ -70,7 +67,22 @@ internal sealed partial class StandaloneLayout(Course course, ScriptStore script
         if (page.Cells.SelectMany(cell => cell.Outputs).OfType<FigureOutput>().Any(NeedsMap))
             warnings.Add($"{label}: a single file can't fetch the map under a chart; publish it in a course instead.");
 
-        return new(html, files, warnings);
+        return new(html, largeParts, files, warnings);
+    }
+
+    private (LecturePage Page, EmbeddedFiles Files) ReadPage(LectureCard card, ShownCells shown, LargeParts? largeParts)
+    {
+        var files = new EmbeddedFiles(course, shown.Notebook.Path, largeParts);
+        var page = LectureReader.CreatePage(
+            card,
+            largeParts?.TakeFrom(shown.Notebook) ?? shown.Notebook,
+            largeParts?.TakeFrom(shown.Run) ?? shown.Run,
+            lectures: [],
+            sources: null,
+            words: null,
+            course,
+            new PageSetting(files.Resolve, Library, shown.HiddenSetup));
+        return (page, files);
     }
 
     /// <summary>Points links at their sections, and returns one sentence per broken link.</summary>

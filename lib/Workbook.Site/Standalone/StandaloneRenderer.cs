@@ -74,7 +74,7 @@ internal sealed class StandaloneRenderer(StandaloneOptions options, RunNotebook 
         var failed = failures.Count + (options.IsStrict ? warnings.Count : 0);
         var keepsOldPage = failed > 0 && options.IsStrict && File.Exists(pageFile.FullPath);
         cancellationToken.ThrowIfCancellationRequested();
-        if (!keepsOldPage) pageFile.Write(page.Html, options.ReportSetAside);
+        if (!keepsOldPage) pageFile.Write(page, options.ReportSetAside);
 
         return new(pageFile.FullPath, new(card.Name, card.CodeCells, FromCache: false, run.Elapsed, failures))
         {

@@ -87,6 +87,21 @@ public sealed class StandalonePageTests : IDisposable
         Assert.Contains("PlughPlover", ReadEverything(result.Page));
     }
 
+    [Theory]
+    [InlineData("<img src=\"a.png\">")]
+    [InlineData("<!--later--><img src=\"a.png\"><!--/later-->")]
+    public async Task An_output_holds_its_large_picture_but_no_absolute_path(string html)
+    {
+        var picture = File.ReadAllBytes(_folder.Write("a.png", new string('p', 600_000)));
+        _folder.Results.Add(Ran("a", Shown(("text/html", $"{html}<img src=\"/{Secret}/b.png\">"))));
+
+        var result = await _folder.RenderAsync(_folder.Write("mine.ipynb", Code("a", "1")));
+
+        Assert.Equal(["a.png"], result.EmbeddedFiles);
+        Assert.Contains(Convert.ToBase64String(picture), ReadEverything(result.Page));
+        Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
     [Fact]
     public async Task A_huge_file_stays_out()
     {

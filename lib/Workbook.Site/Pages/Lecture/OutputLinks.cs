@@ -29,9 +29,10 @@ internal static partial class OutputLinks
             .ToList();
         if (changedAttributes.Count == 0) return null;
 
-        // A refused address may be a private path.
+        // A refused address may be a private path, and only a site runs a cell again.
         var html = tag.RewriteAddresses(RewriteAddress);
-        return isRefused ? html : html.Insert($"<{element}".Length, string.Concat(changedAttributes));
+        if (isRefused || links.Resolver is not null) return html;
+        return html.Insert($"<{element}".Length, string.Concat(changedAttributes));
 
         bool IsChanged(string name, string value) =>
             HtmlTag.RewriteAttribute(element, name, value, RewriteAddress) is { } rewritten && rewritten != value;
