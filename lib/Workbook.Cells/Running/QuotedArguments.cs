@@ -31,6 +31,17 @@ internal static class QuotedArguments
         }
     }
 
+    /// <summary>
+    /// The same for a cell whose author has removed its code from the page. Each such call gets an
+    /// ellipsis, so that no result or error quotes that code.
+    /// </summary>
+    internal static IEnumerable<TextChange> ListEllipses(SemanticModel model) =>
+        from call in model.SyntaxTree.GetRoot().DescendantNodes().OfType<InvocationExpressionSyntax>()
+        where call.ArgumentList.Arguments.Count > 0
+        from quote in (model.GetSymbolInfo(call).Symbol as IMethodSymbol)?.Parameters ?? []
+        where FindQuotedName(quote) is not null && FindArgument(quote, call.ArgumentList) is null
+        select new TextChange(new TextSpan(call.ArgumentList.CloseParenToken.SpanStart, 0), $", @{quote.Name}: \"…\"");
+
     private static bool MayNeedQuote(InvocationExpressionSyntax call)
     {
         if (!call.ArgumentList.DescendantNodes().Any(MayGetInsertions)) return false;

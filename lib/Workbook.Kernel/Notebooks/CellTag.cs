@@ -92,4 +92,8 @@ internal static class CellTag
         HideOutput, HideCell, RemoveInput, RemoveOutput, RemoveCell, RaisesException, SkipExecution, OwnMachine,
         Context,
     ];
+
+    /// <summary>Whether a cell's tags have a wanted one. Older tools write <c>remove_cell</c>.</summary>
+    internal static bool IsAmong(IEnumerable<string> tags, params string[] wanted) =>
+        tags.Any(tag => wanted.Contains(tag.Trim().Replace('_', '-').ToLowerInvariant()));
 }

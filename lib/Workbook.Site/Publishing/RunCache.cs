@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Publishing;

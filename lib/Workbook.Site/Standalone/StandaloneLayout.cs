@@ -64,7 +64,7 @@ internal sealed partial class StandaloneLayout(Course course, ScriptStore script
                 + "with npm or from jsDelivr; render it again online.");
         }
 
-        if (page.Cells.SelectMany(cell => cell.Outputs).OfType<FigureOutput>().Any(NeedsMap))
+        if (shown.Run.Cells.SelectMany(cell => cell.Outputs).OfType<DisplayOutput>().Any(NeedsMap))
             warnings.Add($"{label}: a single file can't fetch the map under a chart; publish it in a course instead.");
 
         return new(html, largeParts, files, warnings);
@@ -102,7 +102,8 @@ internal sealed partial class StandaloneLayout(Course course, ScriptStore script
         return FileWarning.Summarize(warnings);
     }
 
-    private static bool NeedsMap(FigureOutput figure) => MapTraceRegex().IsMatch(figure.Json);
+    private static bool NeedsMap(DisplayOutput output) =>
+        LectureReader.HasFigure(output.Data) && output.Data.Values.Any(MapTraceRegex().IsMatch);
 
     [GeneratedRegex("\"type\": ?\"(scattergeo|choropleth|[a-z]+mapbox)\"")]
     private static partial Regex MapTraceRegex();

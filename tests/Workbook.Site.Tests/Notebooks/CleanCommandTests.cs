@@ -120,10 +120,11 @@ public sealed class CleanCommandTests : IDisposable
         foreach (var line in Regex.Match(section, "(?s)```sh\n(.*?)\n```").Groups[1].Value.Split('\n'))
         {
             if (line.StartsWith("git ")) await RunGitAsync("clone", line["git ".Length..]);
-            else Assert.Equal(0, (await CommandLine.RunAsync(clone, line.Split(" -- ")[1])).ExitCode);
+            else Assert.Equal(0, (await CommandLine.RunAsync(clone, await ExpandAsync(line))).ExitCode);
         }
 
         Assert.All(names, name => Assert.Contains("# Updated ", ReadClone(name)));
+        Assert.Contains("stdout", File.ReadAllText($"{clone}/notebooks/my-examples.ipynb"));
         Assert.All(["my-examples", "lab-2-raft"], name => Assert.Contains("// my edit", ReadClone(name)));
 
         string ReadClone(string name) =>
@@ -137,11 +138,20 @@ public sealed class CleanCommandTests : IDisposable
             await RunGitAsync("course", "-c user.name=A -c user.email=a@example.org commit --no-gpg-sign -m Release");
         }
 
-        async Task RunGitAsync(string folder, string arguments)
+        // The line ends in $(git …), which a shell replaces by the names that git prints.
+        async Task<string[]> ExpandAsync(string line)
+        {
+            var parts = line.Split(" -- ")[1].Split(" $(git ");
+            var files = (await RunGitAsync("clone", parts[1][..^1])).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            return [parts[0], .. files];
+        }
+
+        async Task<string> RunGitAsync(string folder, string arguments)
         {
             var command = new Command("git").WithArguments(arguments);
             var result = await CommandLine.RunAsync(command.WithWorkingDirectory(Path.Combine(_folder.Path, folder)));
             Assert.True(result.ExitCode == 0, result.Errors);
+            return result.Output;
         }
     }
 

@@ -3,7 +3,6 @@ using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 using Workbook.Site.Serving;
-using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Publishing;

@@ -16,6 +16,8 @@ public sealed class StandaloneBrowserTests(SiteInBrowser site, StandaloneBrowser
     private const string StoryPlace = "document.querySelector('.wb-stage').stage.guide.place";
     private const string HasPicture = "document.querySelector('.prose img').naturalWidth > 0";
 
+    private static readonly LocatorAssertionsToHaveCountOptions Patient = new() { Timeout = 60_000 };
+
     [Fact]
     public async Task In_Chromium_everything_works_offline_and_fits_a_phone()
     {
@@ -47,6 +49,15 @@ public sealed class StandaloneBrowserTests(SiteInBrowser site, StandaloneBrowser
         Assert.Empty(open.Complaints);
 
         void HearRequest(object? sender, IRequest request) => requests.Add(request.Url);
+    }
+
+    [Fact]
+    public async Task A_chart_far_below_the_window_is_drawn_for_a_print_without_any_scrolling()
+    {
+        await using var open = await site.OpenFileAsync(
+            file.Page, place: "", width: 900, height: 300, ColorScheme.Light, scripts: true, ReducedMotion.Reduce);
+
+        await Assertions.Expect(open.Page.Locator("#cell-far .plot[data-drawn]")).ToHaveCountAsync(1, Patient);
     }
 
     [Fact]
@@ -100,7 +111,9 @@ public sealed class StandaloneBrowserTests(SiteInBrowser site, StandaloneBrowser
                 Text(Question, CellTag.Prediction),
                 Code("setup", "#r \"Workbook.dll\"\nusing Plotly.NET.CSharp;", CellTag.RemoveCell),
                 Code("chart", $"// {new string('x', 300)}\nChart.Line<int, int, string>([1, 2], [3, 4])"),
-                Code("stage", "new Workbook.Raft.ElectionStage()"));
+                Code("stage", "new Workbook.Raft.ElectionStage()"),
+                Text("<div style='height: 5000px'></div>"),
+                Code("far", "Chart.Line<int, int, string>([1, 2], [4, 3])"));
 
             var (exitCode, _, errors) =
                 await CommandLine.RunAsync(_folder.Root, "render", "notes/mine.ipynb", "--output", "out", "--strict");

@@ -89,6 +89,7 @@ public sealed class StandalonePageTests : IDisposable
 
     [Theory]
     [InlineData("<img src=\"a.png\">")]
+    [InlineData("<p style='background: url(a.png)'></p>")]
     [InlineData("<!--later--><img src=\"a.png\"><!--/later-->")]
     public async Task An_output_holds_its_large_picture_but_no_absolute_path(string html)
     {
@@ -148,6 +149,19 @@ public sealed class StandalonePageTests : IDisposable
         Assert.Contains("Plugh", ReadEverything(result.Page));
         Assert.Contains("cell 5, line 1", ReadEverything(result.Page));
         Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
+    [Fact, Slow]
+    public async Task No_error_or_result_quotes_an_argument_of_removed_code()
+    {
+        var check = $"void Check() => ArgumentOutOfRangeException.ThrowIfZero(0 * \"{Secret}\".Length);";
+        _folder.Write("mine.ipynb", Code("a", check, CellTag.RemoveCell), Code("b", "Check();"));
+
+        await Running.CommandLine.RunAsync(_folder.Root, "render", "mine.ipynb");
+
+        var page = ReadEverything(_folder.PathOf("mine.html"));
+        Assert.Contains("non-zero", page);
+        Assert.DoesNotContain(Secret, page);
     }
 
     [Fact]

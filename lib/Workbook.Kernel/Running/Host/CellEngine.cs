@@ -166,7 +166,8 @@ internal sealed class CellEngine
         if (!tree.GetDiagnostics(CancellationToken.None).Any(IsError))
         {
             _references.LoadLibrary(compilation);
-            var rewritten = RewriteCell(compilation.GetSemanticModel(tree), cell.IsInterruptible);
+            var isRemoved = CellTag.IsAmong(cell.Tags, CellTag.RemoveCell, CellTag.RemoveInput);
+            var rewritten = RewriteCell(compilation.GetSemanticModel(tree), cell.IsInterruptible, isRemoved);
             var options = script.Options.WithSourceResolver(new NotebookSources(_folder) { IsInterruptible = true });
             _state = await _kernels.RunCodeAsync(rewritten, _state, options, interrupt);
         }
@@ -283,13 +284,14 @@ internal sealed class CellEngine
         options.WithReferences(Array.Empty<string>());
 
     /// <summary>The code that really runs, on the same lines.</summary>
-    internal static string RewriteCell(SemanticModel model, bool isInterruptible)
+    internal static string RewriteCell(SemanticModel model, bool isInterruptible, bool isRemoved = false)
     {
         // A cell that awaits is abandoned at its time limit, and must not go on in the background.
         var hasAwait = model.SyntaxTree.GetRoot().DescendantTokens(FinalValue.IsTopLevel)
             .Any(token => token.IsKind(SyntaxKind.AwaitKeyword));
         var needsChecks = isInterruptible || hasAwait;
-        var changes = Recursion.ListChecks(model).Concat(QuotedArguments.ListInsertions(model))
+        var quotes = isRemoved ? QuotedArguments.ListEllipses(model) : QuotedArguments.ListInsertions(model);
+        var changes = Recursion.ListChecks(model).Concat(quotes)
             .Concat(needsChecks ? LambdaBlocks.ListInsertions(model) : [])
             .OrderBy(change => (change.Span.Start, change.Span.End))
             .ToList();

@@ -28,6 +28,10 @@ const pageScript = /** @type {HTMLScriptElement} */ (document.currentScript);
 // A page that is one file holds its script, and all that it loads later (standalone.js).
 export const isStandalone = !pageScript.src;
 
+// A picture is drawn once it is this near to the window. A file downloads nothing, so it draws all
+// its pictures at once, and they are there whenever it is printed.
+export const nearMargin = isStandalone ? "1000000px" : "900px";
+
 // The address of the site's folder, and those of our scripts that a page loads later.
 export const siteFolder = isStandalone ? "embedded:/" : new URL("..", pageScript.src).href;
 export const scriptAddresses = /** @type {Record<string, string>} */ (pageScript.dataset);

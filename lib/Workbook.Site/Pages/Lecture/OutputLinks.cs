@@ -51,7 +51,7 @@ internal static partial class OutputLinks
 
     /// <summary>Most outputs have no local address, and need not be parsed.</summary>
     [GeneratedRegex(
-        """<a\s|[\s:"'](?:src|href|poster|data)\s*=(?!["']?(?:#|data:|https?:))|srcset""",
+        """<a\s|[\s:"'](?:src|href|poster|data)\s*=(?!["']?(?:#|data:|https?:))|srcset|url\((?!["']?(?:#|data:))""",
         RegexOptions.IgnoreCase)]
     private static partial Regex PossibleLinkRegex();
 

@@ -57,6 +57,8 @@ internal sealed partial record HtmlTag(HtmlTagToken Token, Range Place)
         {
             (_, "src" or "href" or "xlink:href" or "poster") or ("object", "data") => rewrite(value.Trim()),
             (_, "srcset") => AddressInSetRegex().Replace(value, address => rewrite(address.Value)),
+            (_, "style") when AddressInStyleRegex().IsMatch(value) =>
+                AddressInStyleRegex().Replace(value, address => $"url('{rewrite(address.Groups[2].Value)}')"),
             _ => null,
         };
 
@@ -83,4 +85,8 @@ internal sealed partial record HtmlTag(HtmlTagToken Token, Range Place)
     /// <summary>Each address in a <c>srcset</c>, such as <c>a.png 1x, b.png 2x</c>.</summary>
     [GeneratedRegex(@"(?<=^\s*|,\s*)[^\s,]\S*(?<!,)")]
     private static partial Regex AddressInSetRegex();
+
+    /// <summary>Each <c>url(…)</c> in a style that names a file.</summary>
+    [GeneratedRegex("""url\(\s*(["']?)(?!#|data:)([^"')]+)\1\s*\)""", RegexOptions.IgnoreCase)]
+    private static partial Regex AddressInStyleRegex();
 }

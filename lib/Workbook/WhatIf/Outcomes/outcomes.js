@@ -54,6 +54,9 @@ class OutcomeSheet {
 
     for (const field of root.querySelectorAll(":disabled")) field.removeAttribute("disabled");
     this.offerRules(this.form.rules);
+    // In a file, nobody could answer another question.
+    const questionFields = root.querySelectorAll(":is(.oc-programs, .oc-options) :is(textarea, select, input)");
+    if (this.channel.isOnlyForReading) for (const field of questionFields) field.setAttribute("disabled", "");
     findPart("programs").addEventListener("input", () => this.saveEdit());
     findPart("programs").addEventListener("keydown", event => {
       if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;

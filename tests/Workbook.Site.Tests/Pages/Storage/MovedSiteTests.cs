@@ -80,6 +80,17 @@ public sealed class MovedSiteTests(SiteInBrowser chromium) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_copy_that_was_only_looked_at_gets_the_work_once_the_original_is_gone()
+    {
+        Copy("a/site", "copy");
+        Assert.Null(await VisitAsync("copy"));
+
+        Directory.Delete(PathOf("a/site"), recursive: true);
+
+        Assert.Equal("first", await VisitAsync("copy"));
+    }
+
+    [Fact]
     public async Task Two_courses_that_swap_their_folders_keep_their_own_work()
     {
         Copy("a", "b");

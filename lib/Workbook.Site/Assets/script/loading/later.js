@@ -1,13 +1,13 @@
 import { downloadNotices } from "./download-views.js";
 import { downloads } from "./downloads.js";
-import { isRendered } from "../element.js";
+import { isRendered, nearMargin } from "../element.js";
 
 (function later() {
   // Parts that few readers see live in files (SharedParts.cs). Each is loaded shortly before it is
   // seen. A hidden or folded placeholder is never near.
   const nearObserver = new IntersectionObserver(
     entries => entries.filter(entry => entry.isIntersecting).forEach(entry => loadOnce(entry.target)),
-    { rootMargin: "900px" });
+    { rootMargin: nearMargin });
   const watchPlaces = root => root.querySelectorAll("[data-later]").forEach(place => nearObserver.observe(place));
   watchPlaces(document);
   addEventListener("workbook:added", ({ target }) => watchPlaces(target));

@@ -1,4 +1,4 @@
-import { element } from "../element.js";
+import { element, nearMargin } from "../element.js";
 /* global Plotly */
 
 (function figures() {
@@ -198,7 +198,7 @@ function createFigureDrawer() {
       nearObserver.unobserve(target);
       drawOnce(target);
     }
-  }, { rootMargin: "900px 0px" });
+  }, { rootMargin: `${nearMargin} 0px` });
   const allFigures = [];
 
   // Plotly draws in a chain of promises. Chromium lets that chain end before it prints, but Firefox

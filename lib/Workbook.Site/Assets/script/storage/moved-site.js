@@ -77,11 +77,13 @@ import { isRecord } from "./stored-record.js";
 
   try {
     const identity = await loadIdentity(siteFolder);
-    if (!identity || readFolders()[siteFolder] === identity) return;
+    // A copy that has no work yet takes that of its original once the original is deleted.
+    const isSettled = () => readFolders()[siteFolder] === identity && hasWork();
+    if (!identity || isSettled()) return;
     const left = await findLeftFolder(identity);
     const folders = readFolders();
     // Another tab may have been faster.
-    if (folders[siteFolder] === identity) return;
+    if (isSettled()) return;
 
     // Work that this folder already has may belong to an earlier build of the same course. So it
     // stays, unless its own site has turned up in the folder that this one has left.
