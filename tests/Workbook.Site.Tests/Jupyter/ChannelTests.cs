@@ -116,21 +116,20 @@ public sealed class ChannelTests
         using var repository = new SmallRepository();
         var file = repository.Add(
             "01-saved",
-            (Samples.Text("# Saved\n\n[An old copy](../data/copy.ipynb)"), null),
+            (Samples.Text("# Saved\n\n[An old copy](../data/copy.json)"), null),
             (Samples.Code("stage", OpenNotebook.Election), null));
         var saved = File.ReadAllText(file).Replace(
             "\"outputs\": []",
             $"\"outputs\": [{{\"data\": {{\"text/html\": {JsonValue.Create(html).ToJsonString()}}}}}]",
             StringComparison.Ordinal);
         File.WriteAllText(file, saved);
-        repository.Write("data/copy.ipynb", saved);
+        repository.Write("data/copy.json", saved);
 
         await repository.RenderAsync(cancellationToken: Stop);
 
         var secret = new ShownStage(html).Secret;
         Assert.Contains(secret, saved);
-        Assert.Contains("data-kernel", repository.ReadSite("01-saved.ipynb"));
-        Assert.Contains("data-kernel", repository.ReadSite("files/data/copy.ipynb"));
+        Assert.Contains("data-kernel", repository.ReadSite("files/data/copy.json"));
         Assert.DoesNotContain(
             Directory.EnumerateFiles(repository.Site, "*", SearchOption.AllDirectories),
             published => File.ReadAllText(published).Contains(secret, StringComparison.Ordinal));

@@ -180,19 +180,10 @@ public sealed record CoursePage(string Name, string Title, string Summary)
     internal static readonly CoursePage Missing = new(
         "404", "Page not found", "The course has no page at this address.");
 
-    /// <summary>The names that no notebook may have.</summary>
-    internal static readonly IReadOnlyDictionary<string, string> Reserved = new Dictionary<string, string>(
-        StringComparer.OrdinalIgnoreCase)
-    {
-        [First.Name] = "the site's first page",
-        [Practice.Name] = "the page for practice",
-        [Rules.Name] = "the atlas of failures",
-        [Figures.Name] = "the page of all figures",
-        [Threads.Name] = "the page of ideas that come back",
-        [Glossary.Name] = "the glossary",
-        [License.Name] = "the page with the license",
-        [Missing.Name] = "the page for wrong addresses",
-    };
+    /// <summary>The names that no notebook's page may have.</summary>
+    internal static readonly IReadOnlySet<string> Reserved =
+        new[] { First, Practice, Rules, Figures, Threads, Glossary, License, Missing }
+            .Select(page => page.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The page's address, relative to the site's folder.</summary>
     public string Href => Name + ".html";

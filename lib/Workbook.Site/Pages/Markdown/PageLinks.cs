@@ -153,7 +153,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         var isInLectureFolder = file.Split('/') is ["notebooks" or Course.InstructorFolder, _];
         if (!isBareName && !isInLectureFolder) return null;
 
-        if (lectures.Contains(name) || (extension == ".html" && CoursePage.Reserved.ContainsKey(name))) return name;
+        if (lectures.Contains(name) || (extension == ".html" && CoursePage.Reserved.Contains(name))) return name;
         return leftOutFiles.Any(other => course!.NameOf(other) == name) ? LeftOutHref : null;
 
         // A link may name the file, its page, or the file without extension.

@@ -46,18 +46,18 @@ public sealed partial class CoursePageTests
         Add("02-two", (CourseFact.Comparison, ComparisonJson));
         _repository.Write(Glossary.File, "## sample\n\nA small part.\n");
         await _repository.RenderAsync();
-        _repository.Add(
-            "01-one",
-            (Text("# Changed"), null),
-            (Code("shows", "2"), Ran("shows", Shown((CourseFact.Rules, RulesJson.Replace("Raft &", "Paxos &"))))));
 
-        await _repository.RenderAsync(options => options with { Only = ["02-two"] });
+        await _repository.RenderAsync(options => options with { Only = ["02-two"], IgnoresCache = true });
         Assert.Contains("Raft &amp; Co", _repository.ReadSite("rules.html"));
         Assert.Contains(
             "01-one.html",
             Regex.Match(_repository.ReadSite("glossary.html"), "<dl.*</dl>", RegexOptions.Singleline).Value);
 
-        await _repository.RenderAsync();
+        _repository.Add(
+            "01-one",
+            (Text("# Changed"), null),
+            (Code("shows", "2"), Ran("shows", Shown((CourseFact.Rules, RulesJson.Replace("Raft &", "Paxos &"))))));
+        await _repository.RenderAsync(options => options with { Only = ["02-two"] });
         Assert.Contains("Paxos &amp; Co", _repository.ReadSite("rules.html"));
     }
 
@@ -80,19 +80,18 @@ public sealed partial class CoursePageTests
     }
 
     [Theory]
-    [InlineData("rules", "the atlas of failures")]
-    [InlineData("figures", "the page of all figures")]
-    [InlineData("threads", "the page of ideas that come back")]
-    [InlineData("glossary", "the glossary")]
-    [InlineData("index", "the site's first page")]
-    public async Task A_notebook_that_would_take_a_pages_place_is_refused(string name, string place)
+    [InlineData("rules")]
+    [InlineData("figures")]
+    [InlineData("threads")]
+    [InlineData("glossary")]
+    [InlineData("index")]
+    public async Task A_notebook_that_would_take_a_pages_place_gets_another_address(string name)
     {
         _repository.Add(name, (Text("# One"), null));
 
         var result = await _repository.RenderAsync();
 
-        Assert.Equal(
-            [$"{name}.ipynb would take the place of {place}; give the notebook another name."],
-            result.Notebooks.Single().Failures);
+        Assert.Empty(result.Failures);
+        Assert.Contains("<title>One", _repository.ReadSite($"{name}-page.html"));
     }
 }
