@@ -45,7 +45,8 @@ public sealed partial class RunningCellsTests
         Assert.Contains("To publish one", await RunAsync("computed"));
         Assert.Contains("Error in an earlier cell", await RunAsync("blocked"));
         Assert.Equal("6", (await RunAsync("free")).Trim());
-        Assert.DoesNotContain("files:", await open.Page.Locator("#cell-free").InnerTextAsync());
+        await RunAsync("xml");
+        Assert.DoesNotContain("files:", await open.Page.Locator("#cell-xml").InnerTextAsync());
 
         // None of an instructor's cells starts by itself.
         await new CellOnPage(open.Page, "read").ReplaceAsync("=5", "=3");
