@@ -128,7 +128,8 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
     /// <summary>Whether it has one of these tags.</summary>
     internal bool HasTag(params string[] tags) => CellTag.IsAmong(Tags, tags);
 
-    internal Cell WithoutTag(string tag) => this with { Tags = [.. Tags.Where(other => !CellTag.IsAmong([other], tag))] };
+    internal Cell WithoutTag(string tag) =>
+        this with { Tags = [.. Tags.Where(other => !CellTag.IsAmong([other], tag))] };
 
     /// <summary>A first line <c>// solution</c>, or Quarto's tag, perhaps after <c>#!</c> lines.</summary>
     [GeneratedRegex(@"\A(\s|#!.*\n|//\|.*\n)*//(\s*|\|\s*tags:.*\b)solution\b", RegexOptions.IgnoreCase)]

@@ -27,8 +27,12 @@ public sealed partial class ShellTests
         var commands = Shown.Where(command => !command.IsForOneSystem).Select(command => command.Text)
             .Where(text => text.Split(' ')[0] is "workbook" or "dotnet").Distinct().ToList();
 
-        var unix = await EchoAsync("sh", """dotnet() { /bin/echo "$@"; }""", "alias workbook=");
-        var powerShell = await EchoAsync("pwsh", "Set-Alias dotnet /bin/echo", "function workbook ");
+        // One command asks git for the names of the notebooks.
+        var git = Repository.FullPath(".git");
+        var unix = await EchoAsync(
+            "sh", $$"""export GIT_DIR="{{git}}"; dotnet() { /bin/echo "$@"; }""", "alias workbook=");
+        var powerShell = await EchoAsync(
+            "pwsh", $"""$env:GIT_DIR = "{git}"; Set-Alias dotnet /bin/echo""", "function workbook ");
 
         Assert.Equal(commands.Count, unix.Length);
         Assert.Equal(unix, powerShell);
