@@ -30,7 +30,7 @@ public sealed partial class ShellTests
         // One command asks git for the names of the notebooks.
         var git = Repository.FullPath(".git");
         var unix = await EchoAsync(
-            "sh", $$"""export GIT_DIR="{{git}}"; dotnet() { /bin/echo "$@"; }""", "alias workbook=");
+            "sh", $$"""dotnet() { /bin/echo "$@"; }; export GIT_DIR="{{git}}";""", "alias workbook=");
         var powerShell = await EchoAsync(
             "pwsh", $"""$env:GIT_DIR = "{git}"; Set-Alias dotnet /bin/echo""", "function workbook ");
 
