@@ -246,7 +246,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         ArgumentNullException.ThrowIfNull(message);
         if (!MayAct()) return;
         var link = node.Links[to];
-        Simulation.Network.Send(new Delivery(link, message, kind, call) { IsAnswer = isAnswer });
+        Simulation.Network.Send(new Delivery(link, MessageCopier.Copy(message), kind, call) { IsAnswer = isAnswer });
     }
 
     private Task WakeAt(Instant time, bool isSleep = false)
