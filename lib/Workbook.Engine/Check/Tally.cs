@@ -10,6 +10,7 @@ internal sealed record RunSummary(
     long Events,
     IReadOnlyList<string> SometimesReached,
     IReadOnlyList<string> SometimesProperties,
+    IReadOnlyList<string> OwnSometimesProperties,
     long TimingHash,
     RunCoverage Coverage,
     ulong Seed,
@@ -28,6 +29,7 @@ internal sealed record RunSummary(
             run.Run.Events,
             run.SometimesReached,
             run.SometimesProperties,
+            run.Run.OwnSometimesProperties,
             run.Run.TimingHash,
             RunCoverage.Of(run),
             run.Run.Seed,
@@ -43,6 +45,7 @@ internal sealed class Tally
     private readonly SortedDictionary<string, int> _reachedCountByName = new(StringComparer.Ordinal);
     private readonly HashSet<string> _knownNames = [];
     private readonly List<string> _sometimesProperties = [];
+    private readonly HashSet<string> _ownSometimesProperties = [];
     private readonly List<RunSummary> _samples = [];
     private readonly List<BlindSpot> _blindSpots = [];
     private RunCoverage _coverage;
@@ -53,6 +56,8 @@ internal sealed class Tally
 
     /// <summary>The runs that threw, which <see cref="Runs"/> leaves out.</summary>
     public ScenarioFailures Failures { get; } = new();
+
+    private IEnumerable<string> NeverReached => _sometimesProperties.Except(_reachedCountByName.Keys);
 
     public void Add(RunSummary run)
     {
@@ -74,6 +79,7 @@ internal sealed class Tally
             if (isNew) _sometimesProperties.Add(name);
         }
 
+        _ownSometimesProperties.UnionWith(run.OwnSometimesProperties);
         if (run.Violation is not { } violation) return;
         _violations.Add(
             new Finding(run.Schedule.Seed, violation, run.Events)
@@ -111,7 +117,7 @@ internal sealed class Tally
             Coverage = _coverage,
             Failures = Failures,
             UnknownReason = LongWork.Defer(() => FindUnknownReason(scenario)),
-            NeverReached = [.. _sometimesProperties.Where(name => !_reachedCountByName.ContainsKey(name))],
+            NeverReached = [.. NeverReached],
         };
     }
 
@@ -122,6 +128,8 @@ internal sealed class Tally
         if (_coverage.UnknownReason is { } gap) return gap;
         if (_hasVariedSchedules && !_hasVariedSeeds)
             return $"Every run had the seed {_samples[0].Seed}. Hand the scenario's schedule to its simulation.";
+        if (NeverReached.FirstOrDefault(_ownSometimesProperties.Contains) is { } name)
+            return $"No run has reached “{name}”. Play more runs, or change the scenario so that it can happen.";
         return Determinism.FindUnrepeatableRun(scenario, _samples);
     }
 }

@@ -16,6 +16,7 @@ internal sealed class Properties(Simulation run)
     private readonly List<(string Name, Func<bool> Holds)> _sometimesAtEnd = [];
     private readonly List<Goal> _goals = [];
     private readonly List<string> _sometimesNames = [];
+    private readonly List<string> _ownSometimesNames = [];
     private readonly List<string> _reachedNames = [];
 
     /// <summary>The number of invariants that existed at the last check.</summary>
@@ -54,6 +55,8 @@ internal sealed class Properties(Simulation run)
 
     public IReadOnlyList<string> SometimesNames => _sometimesNames;
 
+    public IReadOnlyList<string> OwnSometimesNames => _ownSometimesNames;
+
     public IReadOnlyList<string> ReachedNames
     {
         get
@@ -81,13 +84,13 @@ internal sealed class Properties(Simulation run)
 
     public void AddSometimes(string name, Func<bool> holds)
     {
-        _sometimesNames.Add(name);
+        AddSometimesName(name, holds);
         _unreachedSometimes.Add((name, holds));
     }
 
     public void AddSometimesInTheEnd(string name, Func<bool> holds)
     {
-        _sometimesNames.Add(name);
+        AddSometimesName(name, holds);
         _sometimesAtEnd.Add((name, holds));
     }
 
@@ -106,6 +109,12 @@ internal sealed class Properties(Simulation run)
         CheckInvariants();
         CheckSometimesProperties();
         RemoveReachedGoals();
+    }
+
+    private void AddSometimesName(string name, Func<bool> holds)
+    {
+        _sometimesNames.Add(name);
+        if (!CodePlace.IsLibraryCode(holds.Method.DeclaringType)) _ownSometimesNames.Add(name);
     }
 
     private void CheckInvariants()

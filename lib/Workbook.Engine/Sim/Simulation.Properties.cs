@@ -13,6 +13,12 @@ public sealed partial class Simulation
     /// </summary>
     public IReadOnlyList<string> SometimesReached => _properties.ReachedNames;
 
+    /// <summary>
+    /// The <em>sometimes</em> properties that the reader has stated. The library's own are often
+    /// rare, so they never change a verdict.
+    /// </summary>
+    internal IReadOnlyList<string> OwnSometimesProperties => _properties.OwnSometimesNames;
+
     /// <summary>The number of times that a property which can break was checked.</summary>
     internal long PropertyCheckCount { get; set; }
 
@@ -72,7 +78,7 @@ public sealed partial class Simulation
 
     /// <summary>
     /// Watches, after every event, for a situation that should occur in some runs. If it never
-    /// occurs, the runs have not tested it.
+    /// occurs, the runs have not tested it, and their verdict is unknown.
     /// </summary>
     public Simulation Sometimes(string name, Func<bool> holds)
     {

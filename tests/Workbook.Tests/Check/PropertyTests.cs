@@ -19,7 +19,7 @@ public sealed class PropertyTests
     private static int Answers(Simulation run) => run.Process<PingClient>("client").Answers.Count;
 
     [Fact]
-    public void The_result_names_sometimes_properties_that_never_came_true()
+    public void A_sometimes_property_that_never_came_true_leaves_the_verdict_unknown_and_is_named()
     {
         var found = Explore.Seeds(10, schedule => Pings(schedule, run => run
             .Always("at most ten answers", () => Answers(run) <= 10)
@@ -28,13 +28,8 @@ public sealed class PropertyTests
             .Sometimes("eleven answers", () => Answers(run) == 11)));
         Assert.Equal((10, 5), (found.SometimesReached["five answers"], found.SometimesReached["the even seeds only"]));
         Assert.Equal(["eleven answers"], found.NeverReached);
-        Assert.Equal(
-            """
-            Nothing went wrong in 10 runs.
-            The properties held through 200 events and 200 messages.
-            “eleven answers” never happened, so these runs do not test it.
-            """,
-            found.ToString());
+        Assert.Equal(Verdict.Unknown, found.Verdict);
+        Assert.Contains("eleven answers", Assert.ThrowsAny<Exception>(found.AssertYes).Message);
     }
 
     [Fact]
