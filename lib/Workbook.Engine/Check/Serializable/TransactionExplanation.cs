@@ -12,7 +12,7 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
     /// <summary>The run with its anomaly; null if the history is strictly serializable.</summary>
     public ScenarioRun? Judge(ScenarioRun run, TransactionHistory history, Property property)
     {
-        var verdict = history.IsStrictlySerializable();
+        var verdict = history.IsStrictlySerializable(SearchLimits.ForOneRun);
 
         // A run may be judged before its first commit, and nobody has seen anything wrong then.
         if (verdict.Verdict == Verdict.Yes || verdict.Reason == HistoryGaps.NoCommit) return null;

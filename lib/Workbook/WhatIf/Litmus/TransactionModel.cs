@@ -24,7 +24,7 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
         var test = execution.Test;
         if (test.Transactions.Any(transaction => !transaction.AlwaysAborts && transaction.IsAborted(execution.Results)))
             return null;
-        var result = execution.ToHistory(withRealTime: true).IsSerializable();
+        var result = execution.ToHistory(withRealTime: true).IsSerializable(SearchLimits.ForOneRun);
         if (result.Verdict != Verdict.Yes) return null;
 
         // The checker's order lacks the waits, and the transactions that roll back.
@@ -51,11 +51,11 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
 
     public override string? FindViolation(Execution execution)
     {
-        var result = execution.ToHistory(withRealTime: false).IsSerializable();
+        var result = execution.ToHistory(withRealTime: false).IsSerializable(SearchLimits.ForOneRun);
         if (result.Verdict == Verdict.No) return $"{result.Headline} ({result.Anomaly}). {result.Reason}";
         if (!isStrict) return null;
 
-        result = execution.ToHistory(withRealTime: true).IsSerializable();
+        result = execution.ToHistory(withRealTime: true).IsSerializable(SearchLimits.ForOneRun);
         if (result.Verdict != Verdict.No) return null;
 
         var sentences = result.Cycle.Select(step => Execution.IsRealTime(step)

@@ -17,7 +17,7 @@ public static class KeyValueExercises
     public static ExerciseResult CheckLinearizable(History history)
     {
         ArgumentNullException.ThrowIfNull(history);
-        var result = history.IsLinearizable();
+        var result = history.IsLinearizable(limits: SearchLimits.ForOneRun);
         return result.Verdict == Verdict.Yes
             ? ExerciseResult.Right("This history is linearizable.")
             : ExerciseResult.NotYet($"The checker says {result}");

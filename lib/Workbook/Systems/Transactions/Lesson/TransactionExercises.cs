@@ -97,9 +97,9 @@ public static class TransactionExercises
             return ExerciseResult.NotYet(problem.Message);
         }
 
-        if (parsed.IsSerializable() is { Verdict: Verdict.No } plainResult)
+        if (parsed.IsSerializable(SearchLimits.ForOneRun) is { Verdict: Verdict.No } plainResult)
             return ExerciseResult.NotYet($"It has no serial order at all: {plainResult.Reason}");
-        return parsed.IsStrictlySerializable() is { Verdict: Verdict.No } strictResult
+        return parsed.IsStrictlySerializable(SearchLimits.ForOneRun) is { Verdict: Verdict.No } strictResult
             ? ExerciseResult.Right(strictResult.Reason)
             : ExerciseResult.NotYet(
                 "This history is strictly serializable. Transactions that overlap may count in either order.");

@@ -144,7 +144,7 @@ public sealed class LinearizabilityToy : Toy
 
         // The opening history gets two tips, each at a time on a client's lane.
         if (text == AllIsWell) _notes = [new("Alice", 64, "drag an end"), new("Bob", 134, "press to change")];
-        _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
+        _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register, SearchLimits.ForOneRun);
         _picture = new(_verdict);
     }
 

@@ -262,9 +262,10 @@ public sealed class LadderToy : Toy
         var isOneWriteAdded = addedSteps.Count == 1 && addedSteps[0].StartsWith('w');
 
         // The violation must be a cycle of dependencies between the transactions.
-        return isOneWriteAdded && _history!.Transactions.IsSnapshotIsolated().Cycle.Count > 0;
+        return isOneWriteAdded && _history!.Transactions.IsSnapshotIsolated(SearchLimits.ForOneRun).Cycle.Count > 0;
     }
 
     private bool IsLongFork() => VerdictOf(Rung.SnapshotIsolationName).Holds == false
-        && _history!.Transactions.IsSnapshotIsolated().Anomaly == $"{Anomalies.GNonadjacent} {Anomalies.LongFork}";
+        && _history!.Transactions.IsSnapshotIsolated(SearchLimits.ForOneRun).Anomaly
+            == $"{Anomalies.GNonadjacent} {Anomalies.LongFork}";
 }

@@ -69,13 +69,13 @@ internal sealed partial record Rung(
 
     private static RungVerdict JudgeLinearizable(LadderHistory history)
     {
-        var verdict = history.Operations!.IsLinearizable(Model.Register);
+        var verdict = history.Operations!.IsLinearizable(Model.Register, SearchLimits.ForOneRun);
         return ToRungVerdict(history, verdict.Verdict, verdict.Reason, verdict.Order, verdict.Core);
     }
 
     private static RungVerdict JudgeSequential(LadderHistory history)
     {
-        var verdict = history.Operations!.IsSequentiallyConsistent(Model.Register);
+        var verdict = history.Operations!.IsSequentiallyConsistent(Model.Register, SearchLimits.ForOneRun);
         return ToRungVerdict(history, verdict.Verdict, verdict.Reason, verdict.Order, verdict.Core);
     }
 
@@ -117,8 +117,7 @@ internal sealed partial record Rung(
     {
         try
         {
-            SearchLimits? defaultLimits = null;
-            var verdict = check(defaultLimits);
+            var verdict = check(SearchLimits.ForOneRun);
             var explanation = verdict.Verdict switch
             {
                 Verdict.Yes => $"This order works: {verdict.OrderText}.",
