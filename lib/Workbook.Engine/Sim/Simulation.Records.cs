@@ -159,7 +159,7 @@ public sealed partial class Simulation
             var action = _watches[index].Action;
             _watches.RemoveAt(index);
             index--;
-            action();
+            RunCallback(action);
         }
     }
 }

@@ -136,7 +136,6 @@ internal sealed record OutageFault(TimeSpan At, TimeSpan Length, NodeId Node, Sw
 
     internal override void Apply(Simulation run)
     {
-        var machine = run[Node];
         if (IsSkippedIn(run))
         {
             run.MarkSkipped(this);
@@ -144,12 +143,7 @@ internal sealed record OutageFault(TimeSpan At, TimeSpan Length, NodeId Node, Sw
         }
 
         run.CrashIfUp(Node);
-        if (!Swarm.Restarts) return;
-        var bootCount = machine.BootCount;
-        run.At(run.Now.SinceStart + Length, () =>
-        {
-            if (machine.BootCount == bootCount && !machine.IsCrashedByScript) run.Restart(Node);
-        });
+        if (Swarm.Restarts) run.RestartAfter(run[Node], Length);
     }
 
     public override string ToString() =>

@@ -107,7 +107,8 @@ public sealed partial class SimulatedNetwork
     /// From now on holds back the messages that the condition picks, until they are released; null
     /// holds none.
     /// </summary>
-    public void Hold(Func<HeldMessage, bool>? condition) => _shouldHold = condition;
+    public void Hold(Func<HeldMessage, bool>? condition) =>
+        _shouldHold = condition is null ? null : _simulation.AsCallback(condition);
 
     /// <summary>Lets one held message go; it is delivered after the usual delay.</summary>
     /// <exception cref="ArgumentException">The message is not in <see cref="Held"/>.</exception>
@@ -182,8 +183,10 @@ public sealed partial class SimulatedNetwork
     {
         if (reason == Lost) _simulation.FaultMeter.Add(FaultEffect.Loss);
         _simulation.Record(TraceKind.Dropped, delivery, reason, traceEvent);
-        Dropped?.Invoke(delivery.Message);
+        if (Dropped is not null) RaiseDropped(delivery.Message);
     }
+
+    private void RaiseDropped(Message message) => _simulation.RunCallback(() => Dropped?.Invoke(message));
 
     private void Dispatch(Delivery delivery)
     {
