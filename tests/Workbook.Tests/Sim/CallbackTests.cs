@@ -48,12 +48,21 @@ public sealed class CallbackTests
     {
         var flushCount = 0;
         _run.CrashBeforeFlush(_ => flushCount++ == 0, downtime: 500.Milliseconds()).RunFor(100.Milliseconds());
-        Assert.Equal(Instant.Start + 510.Milliseconds(), _run.FaultsEnd);
+        Assert.False(_run["a"].IsUp);
 
         if (restartsFirst) _run.Restart("a").RunFor(100.Milliseconds());
         _run.Crash("a").RunFor(1.Seconds());
 
         Assert.False(_run["a"].IsUp);
+    }
+
+    /// <summary>These crashes never end, so no deadline could wait for the last of them.</summary>
+    [Fact]
+    public void Crashes_before_flushes_move_no_deadline()
+    {
+        _run.CrashBeforeFlush(_ => true, downtime: 50.Milliseconds()).RunFor(1.Seconds());
+
+        Assert.Equal(Instant.Start, _run.FaultsEnd);
     }
 
     private sealed class Writer : Process
