@@ -1,4 +1,8 @@
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json.Nodes;
 using Workbook.Sim;
 
 namespace Workbook.Tests.Sim;
@@ -11,15 +15,24 @@ public sealed class SentMessageTests
         ["a list"] = list => list,
         ["a read-only view"] = list => list.AsReadOnly(),
         ["a lazy query"] = list => list.Where(item => item > 0),
+        ["a query with a function"] = list => Enumerable.Range(0, 9).SelectMany(index => list.Skip(index).Take(1)),
+        ["an iterator"] = Walk,
         ["a record"] = list => new Entry(list),
         ["a tuple"] = list => (1, list),
         ["an array"] = list => new[] { list },
         ["a dictionary"] = list => new Dictionary<Box, List<int>> { [new Box()] = list },
         ["a sorted dictionary"] = list => new SortedDictionary<int, List<int>> { [1] = list },
         ["an immutable array"] = list => ImmutableArray.Create(list),
+        ["an immutable array of records"] = list => ImmutableArray.Create(new Entry(list)),
+        ["an immutable list of records"] = list => ImmutableList.Create(new Entry(list)),
+        ["an immutable dictionary"] = list => ImmutableDictionary<int, List<int>>.Empty.Add(1, list),
+        ["a frozen dictionary"] = list => new[] { list }.ToFrozenDictionary(_ => 1),
+        ["a grid"] = list => new List<int>[,] { { [], [], [] }, { [], [], list } },
     };
 
     private sealed record Parcel(object Content) : Message;
+
+    private sealed record Ranking(IOrderedEnumerable<Box> Boxes) : Message;
 
     private sealed record Entry(IReadOnlyList<int> Items);
 
@@ -38,7 +51,9 @@ public sealed class SentMessageTests
             Entry entry => entry.Items,
             (int, List<int> items) => items,
             Dictionary<Box, List<int>> table => table[table.Keys.Single()],
-            SortedDictionary<int, List<int>> table => table[1],
+            IDictionary<int, List<int>> table => table[1],
+            IEnumerable<Entry> entries => entries.Single().Items,
+            List<int>[,] grid => grid[1, 2],
             IEnumerable<List<int>> lists => lists.Single(),
             _ => (IEnumerable<int>)received,
         });
@@ -60,11 +75,72 @@ public sealed class SentMessageTests
     }
 
     [Fact]
+    public void Text_and_JSON_arrive_as_they_were()
+    {
+        var (text, json) = (new StringBuilder("a"), JsonNode.Parse("""{"a":[1]}""")!);
+        var received = (object[])Deliver(new Parcel(new object[] { text, json })).Content;
+
+        text.Append('b');
+        json["a"]!.AsArray().Add(2);
+
+        Assert.Equal("a", received[0].ToString());
+        Assert.Equal("""{"a":[1]}""", ((JsonNode)received[1]).ToJsonString());
+    }
+
+    [Fact]
+    public void An_item_of_a_message_is_still_a_key_of_its_tables()
+    {
+        var sent = new Entry(new List<int> { 1 });
+        Dictionary<Entry, int> table = new() { [sent] = 7 };
+        object[] parts =
+        [
+            sent, new HashSet<Entry> { sent }, table.AsReadOnly(), table, new ConcurrentDictionary<Entry, int>(table),
+        ];
+
+        var received = (object[])Deliver(new Parcel(parts)).Content;
+
+        var key = (Entry)received[0];
+        Assert.NotSame(sent, key);
+        Assert.Contains(key, (HashSet<Entry>)received[1]);
+        Assert.All(received[2..], copy => Assert.Equal(7, ((IDictionary<Entry, int>)copy)[key]));
+    }
+
+    [Fact]
+    public void What_cannot_be_copied_is_refused()
+    {
+        Box[] boxes = [new()];
+        Message[] messages =
+        [
+            new Parcel(ImmutableList.CreateBuilder<int>()),
+            new Parcel(boxes.ToImmutableHashSet()),
+            new Parcel(boxes.ToLookup(box => box)),
+            new Ranking(boxes.OrderBy(box => box.Count)),
+        ];
+
+        Assert.All(messages, message => Assert.Throws<ArgumentException>(() => MessageCopier.Copy(message)));
+    }
+
+    [Fact]
+    public void A_long_linked_list_arrives()
+    {
+        var received = Deliver(new Parcel(new LinkedList<int>(Enumerable.Range(0, 100_000)))).Content;
+
+        Assert.Equal(Enumerable.Range(0, 100_000), (LinkedList<int>)received);
+    }
+
+    [Fact]
     public void An_immutable_message_is_not_copied()
     {
-        var parcel = new Parcel(new Entry(ImmutableList.Create(1)));
+        var chain = Enumerable.Range(0, 100_000).Aggregate(new Parcel(""), (parent, _) => new Parcel(parent));
+        var entry = new Entry(ImmutableList.Create(1));
+        Parcel[] parcels = [chain, new(entry), new(ImmutableArray.Create(entry)), new(ImmutableList.Create(entry))];
 
-        Assert.Same(parcel, Deliver(parcel));
+        Assert.All(parcels, parcel => Assert.True(ReferenceEquals(parcel, MessageCopier.Copy(parcel))));
+    }
+
+    private static IEnumerable<int> Walk(List<int> list)
+    {
+        foreach (var item in list) yield return item;
     }
 
     private static Parcel Deliver(Parcel parcel)

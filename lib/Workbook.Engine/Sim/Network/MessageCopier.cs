@@ -10,109 +10,127 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class MessageCopier
 {
-    private const BindingFlags OwnFields =
-        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    /// <summary>It costs less to look at fewer objects again than to remember them.</summary>
+    private const int FewestObjectsToRemember = 32;
 
-    /// <summary>The table is weak, so that a cell's types can be unloaded.</summary>
-    private static readonly ConditionalWeakTable<Type, Layout> Layouts = [];
+    /// <summary>Spares the walk along a whole chain or log, each time that it is sent.</summary>
+    private static readonly ConditionalWeakTable<object, object?> KnownImmutable = [];
 
     /// <summary>Two references to one object stay that, and a cycle ends.</summary>
     private readonly Dictionary<object, object> _copiesByOriginal = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>The message itself if nothing in it can change; otherwise a copy.</summary>
-    public static Message Copy(Message message) =>
-        LayoutOf(message.GetType()).IsImmutable ? message : (Message)new MessageCopier().CopyValue(message)!;
+    /// <summary>The copies that still hold the parts of their originals.</summary>
+    private readonly Stack<object> _shallowCopies = [];
 
-    private static Layout LayoutOf(Type type) => Layouts.GetValue(type, static type => new Layout(type));
+    private readonly Stack<(object Table, Type Item)> _hashTables = [];
+
+    /// <summary>The message itself if nothing in it can change; otherwise a copy.</summary>
+    /// <exception cref="ArgumentException">A part of the message can't be copied.</exception>
+    public static Message Copy(Message message) => CanChange(message) ? new MessageCopier().CopyAll(message) : message;
+
+    private static bool CanChange(object value)
+    {
+        var layout = MessageLayout.Of(value);
+        if (layout.IsImmutable || layout.IsWritable) return layout.IsWritable;
+
+        HashSet<object> seen = new(ReferenceEqualityComparer.Instance);
+        Stack<object?> pending = new([value]);
+        while (pending.TryPop(out var part))
+        {
+            if (part is null || (layout = MessageLayout.Of(part)).IsImmutable) continue;
+            if (layout.IsWritable) return true;
+            if (KnownImmutable.TryGetValue(part, out _) || !seen.Add(part)) continue;
+
+            foreach (var field in layout.Fields)
+            {
+                var inner = field.GetValue(part);
+                if (layout.IsFrozen && inner is Array items)
+                {
+                    foreach (var item in items) pending.Push(item);
+                }
+                else
+                {
+                    pending.Push(inner);
+                }
+            }
+        }
+
+        if (seen.Count < FewestObjectsToRemember) return false;
+        foreach (var part in seen) KnownImmutable.TryAdd(part, null);
+        return false;
+    }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
     private static extern object Clone(object original);
 
+    private static object? CallGeneric(string name, Type item, object argument) => typeof(MessageCopier)
+        .GetMethod(name, BindingFlags.Static | BindingFlags.NonPublic)!.MakeGenericMethod(item)
+        .Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, [argument], culture: null);
+
+    private static T[] RunQuery<T>(IEnumerable<T> query) => [.. query];
+
+    /// <summary>The copy of a key may have another hash code than its original.</summary>
+    private static void Rehash<T>(ICollection<T> table)
+    {
+        if (table.All(table.Contains)) return;
+        if (table.IsReadOnly) throw Refuse("a read-only table whose keys can change", "use numbers or text as keys");
+
+        T[] items = [.. table];
+        table.Clear();
+        foreach (var item in items) table.Add(item);
+    }
+
+    private static ArgumentException Refuse(string part, string advice) =>
+        new($"The network can't copy a message that holds {part}: {advice}.");
+
+    private Message CopyAll(Message message)
+    {
+        var copy = (Message)CopyValue(message)!;
+        while (_shallowCopies.TryPop(out var part)) CopyParts(part);
+        foreach (var (table, item) in _hashTables) CallGeneric(nameof(Rehash), item, table);
+        return copy;
+    }
+
     private object? CopyValue(object? value)
     {
-        if (value is null) return null;
-
-        var layout = LayoutOf(value.GetType());
-        if (layout.IsImmutable) return value;
+        if (value is null || !CanChange(value)) return value;
         if (_copiesByOriginal.TryGetValue(value, out var earlierCopy)) return earlierCopy;
 
-        RuntimeHelpers.EnsureSufficientExecutionStack();
-        var copy = _copiesByOriginal[value] = Clone(value);
-        if (copy is Array array) return CopyItems(array);
+        var layout = MessageLayout.Of(value);
+        if (layout.IsBuilder) throw Refuse("a builder", "call ToImmutable() on it");
 
-        var hasChanged = layout.HasWritableField;
-        foreach (var field in layout.Fields)
-        {
-            // A copy of a key might have another hash code, so a hash table keeps its keys.
-            var part = field.GetValue(value);
-            var partCopy = layout.IsHashTable && part is Array table ? table.Clone() : CopyValue(part);
-            if (ReferenceEquals(part, partCopy)) continue;
+        var copy = layout.QueryItem is { } item ? CallGeneric(nameof(RunQuery), item, value)! : Clone(value);
+        _copiesByOriginal[value] = copy;
+        if (layout.HashTableItem is { } entry) _hashTables.Push((copy, entry));
 
-            field.SetValue(copy, partCopy);
-            hasChanged = true;
-        }
-
-        if (layout.IsHashTable && copy is IDictionary values)
-        {
-            foreach (DictionaryEntry entry in (IDictionary)value) values[entry.Key] = CopyValue(entry.Value);
-        }
-
-        return _copiesByOriginal[value] = hasChanged ? copy : value;
+        // Its holder stores a struct by value, so a struct must be complete now.
+        if (copy is ValueType) CopyParts(copy);
+        else _shallowCopies.Push(copy);
+        return copy;
     }
 
-    private Array CopyItems(Array array)
+    private void CopyParts(object copy)
     {
-        if (array.Rank > 1 || IsAlwaysImmutable(array.GetType().GetElementType()!)) return array;
-        for (var index = 0; index < array.Length; index++) array.SetValue(CopyValue(array.GetValue(index)), index);
-        return array;
+        if (copy is Array array) CopyItems(array);
+        foreach (var field in MessageLayout.Of(copy).Fields)
+        {
+            var part = CopyValue(field.GetValue(copy));
+            if (part is IEnumerable && !field.FieldType.IsInstanceOfType(part))
+                throw Refuse("a query", "call ToList() on it");
+            field.SetValue(copy, part);
+        }
     }
 
-    /// <summary>Whether a field of this type needs no look. A class may hold a value of a subclass.</summary>
-    private static bool IsAlwaysImmutable(Type type) => type.IsValueType
-        ? type.IsPrimitive || type.IsEnum || LayoutOf(type).IsImmutable
-        : type == typeof(string) || type.IsPointer;
-
-    /// <summary>The fields of a type that may lead to something that changes.</summary>
-    private sealed class Layout
+    private void CopyItems(Array array)
     {
-        public Layout(Type type)
+        if (MessageLayout.HasImmutableItems(array)) return;
+
+        var indices = new int[array.Rank];
+        for (var place = 0; place < array.Length; place++)
         {
-            List<FieldInfo> fields = [];
-            for (var part = IsData(type) ? type : null; part is not null; part = part.BaseType)
-                fields.AddRange(part.GetFields(OwnFields));
-
-            Fields = [.. fields.Where(field => !IsAlwaysImmutable(field.FieldType))];
-            HasWritableField = !type.IsValueType && fields.Exists(field => !field.IsInitOnly);
-            IsImmutable = !type.IsArray && !HasWritableField && Fields.Length == 0;
-            IsHashTable = fields.Exists(field => field.DeclaringType is { IsGenericType: true } owner
-                && owner.GetGenericTypeDefinition() is var kind
-                && (kind == typeof(Dictionary<,>) || kind == typeof(HashSet<>)));
-        }
-
-        public FieldInfo[] Fields { get; }
-
-        public bool HasWritableField { get; }
-
-        public bool IsImmutable { get; }
-
-        public bool IsHashTable { get; }
-
-        /// <summary>
-        /// Whether a type is the reader's data, or holds it. The library's own messages never change,
-        /// and a task, a process or a function is passed on as it is.
-        /// </summary>
-        private static bool IsData(Type type)
-        {
-            if (type.IsPrimitive || type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(Process)))
-                return false;
-            if (CodePlace.IsLibraryCode(type) || type.IsDefined(typeof(InProcessAttribute))) return false;
-            if (!CodePlace.IsFrameworkCode(type.Assembly)) return true;
-
-            if (type.Namespace is "System.Collections.Immutable" or "System.Collections.Frozen")
-                return type.GenericTypeArguments.Any(item => item.IsAssignableTo(typeof(IList)));
-            return type.IsValueType
-                || type.IsAssignableTo(typeof(ITuple))
-                || type.Namespace?.Split('.') is ["System", "Collections" or "Linq", ..];
+            for (int dimension = 0, rest = place; dimension < array.Rank; dimension++)
+                (rest, indices[dimension]) = Math.DivRem(rest, array.GetLength(dimension));
+            array.SetValue(CopyValue(array.GetValue(indices)), indices);
         }
     }
 }
