@@ -246,6 +246,19 @@ public sealed class PrivateByDefaultTests : IDisposable
         Assert.Contains(result.Notes, note => note.Contains(name));
     }
 
+    [Theory]
+    [InlineData("submissions")]
+    [InlineData("submitted")]
+    [InlineData("autograded")]
+    public async Task A_pattern_publishes_none_of_the_students_work(string folder)
+    {
+        Write("course.yml", "pages: [sheet]\nfiles: ['**/*.txt']");
+        Write("input.txt", "3");
+        Write($"{folder}/ada/ps1/timestamp.txt", Secret);
+
+        Assert.Empty(await FindAsync(await RenderAsync(), Secret));
+    }
+
     [Fact]
     public async Task A_folder_publishes_none_of_the_files_that_Windows_hides()
     {
