@@ -30,6 +30,9 @@ internal static class TextHash
     public static string OfFile(string file)
     {
         using var stream = File.OpenRead(file);
-        return Convert.ToHexStringLower(SHA256.HashData(stream));
+        return OfStream(stream);
     }
+
+    /// <summary>The same hash, of the rest of a stream.</summary>
+    public static string OfStream(Stream stream) => Convert.ToHexStringLower(SHA256.HashData(stream));
 }

@@ -61,7 +61,7 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
         using (var writer = new Utf8JsonWriter(entry)) JsonSerializer.Serialize(writer, value, type);
 
         entry.Position = textStart;
-        var hash = Convert.ToHexStringLower(SHA256.HashData(entry));
+        var hash = TextHash.OfStream(entry);
         entry.Position = 0;
         entry.Write(Encoding.UTF8.GetBytes(hash + "\n"));
     });

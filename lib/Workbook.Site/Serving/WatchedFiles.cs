@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
 
@@ -115,7 +114,7 @@ internal sealed class WatchedFiles(Course course, TimeSpan quietPeriod)
         {
             // A pipe has the length 0, and might be read forever.
             using var stream = stamp.Length == 0 ? Stream.Null : File.OpenRead(stamp.File);
-            var hash = Convert.ToHexString(SHA256.HashData(stream));
+            var hash = TextHash.OfStream(stream);
             var (oldStamp, oldHash) = _writtenData.GetValueOrDefault(stamp.File);
             _writtenData[stamp.File] = (stamp, hash);
             return hash == oldHash && _dataStamps.Contains(oldStamp);

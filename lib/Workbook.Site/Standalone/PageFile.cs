@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Workbook.Files;
@@ -78,7 +77,7 @@ internal sealed partial class PageFile
         }
     });
 
-    private static string HashRest(Stream file) => Convert.ToHexStringLower(SHA256.HashData(file))[..HashLength];
+    private static string HashRest(Stream file) => TextHash.OfStream(file)[..HashLength];
 
     private static string ReadStart(Stream file)
     {
