@@ -79,6 +79,7 @@ parts:
       - { page: 22-the-course-on-trial, needs: [07-linearizability, 09-zookeeper, 11-transactions, 16-memcache] }
       - examples
       - ask-your-own-question
+      - a-project-of-your-own
   - title: The labs
     description: Write the systems yourself. The tests run in the page.
     pages:

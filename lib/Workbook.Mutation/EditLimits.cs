@@ -40,18 +40,18 @@ internal static class EditLimits
     }
 
     /// <summary>An error for each type in the edit that acts on the real machine.</summary>
-    public static IEnumerable<CompileError> FindForbiddenTypes(SemanticModel model, TextSpan edit)
+    public static IEnumerable<CompileError> FindForbiddenTypes(SemanticModel model, List<TextSpan> edits)
     {
         var tree = model.SyntaxTree;
-        foreach (var node in tree.GetRoot().DescendantNodes(parent => parent.Span.IntersectsWith(edit)))
+        foreach (var node in tree.GetRoot().DescendantNodes(parent => edits.Exists(parent.Span.IntersectsWith)))
         {
-            if (node is not IdentifierNameSyntax || !node.Span.OverlapsWith(edit)) continue;
+            if (node is not IdentifierNameSyntax || !edits.Exists(node.Span.OverlapsWith)) continue;
 
             var type = $"{model.GetSymbolInfo(node).Symbol}";
             foreach (var (advice, types) in ForbiddenTypes)
             {
                 if (!types.Contains(type)) continue;
-                var line = node.GetLocation().GetLineSpan().StartLinePosition.Line + 1;
+                var line = node.GetLocation().GetMappedLineSpan().StartLinePosition.Line + 1;
                 yield return new(tree.FilePath, line, $"{type} reaches outside the simulation: {advice}.");
             }
         }

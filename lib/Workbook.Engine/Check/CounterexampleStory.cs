@@ -22,7 +22,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     private readonly Simulation _run = scenario.Run;
     private readonly TraceWords _words = new(scenario.Run);
     private readonly List<TraceRecord> _records = [.. scenario.Run.Trace.Records];
-    private readonly TraceRecord? _fatalEvent = scenario.Message is null ? null : Highlight.FindFatalEvent(scenario);
+    private readonly TraceRecord? _fatalEvent = !scenario.HasFinding ? null : Highlight.FindFatalEvent(scenario);
     private readonly List<Highlight> _highlights = Highlight.ListCaptioned(scenario.Run, scenario.Violation);
 
     /// <summary>

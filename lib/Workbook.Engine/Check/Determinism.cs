@@ -20,7 +20,7 @@ internal static class Determinism
     /// <param name="firstViolation">The violation of the first run.</param>
     public static ScenarioRun MarkUnrepeatable(ScenarioRun replay, string firstViolation)
     {
-        var outcome = replay.Message is null ? "passed" : $"failed otherwise ({replay.Message})";
+        var outcome = !replay.HasFinding ? "passed" : $"failed otherwise ({replay.Message})";
         var sentence = $"{firstViolation} But played again from the same seed it {outcome}, "
             + $"so the run cannot be repeated: something in the servers does not come from the run. {Advice}";
         return replay with

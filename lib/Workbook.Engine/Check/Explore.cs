@@ -208,7 +208,7 @@ public static partial class Explore
 
         var shrunkRun = Shrinker.ShrinkShortest(replays, out var shortestIndex);
         var shortest = candidates[shortestIndex];
-        if (shrunkRun.Message is null) shrunkRun = Determinism.MarkUnrepeatable(shrunkRun, shortest.Violation);
+        if (!shrunkRun.HasFinding) shrunkRun = Determinism.MarkUnrepeatable(shrunkRun, shortest.Violation);
         return CreateResult(shortest, shrunkRun);
 
         ShrunkRun CreateResult(Finding finding, ScenarioRun counterexample) =>

@@ -79,7 +79,7 @@ internal readonly record struct RunCoverage(
         var answeredRequests = run.Requests.Count(request => request.Answer is not null);
         var answeredCalls = calls.Count(call => call.Outcome == Outcome.Ok);
         var isCutOff = run.IsTruncated || run.ChosenOrder is { IsTruncated: true };
-        var unfinishedWork = isCutOff || scenario.Message is not null ? null : scenario.UnfinishedWork;
+        var unfinishedWork = isCutOff || scenario.HasFinding ? null : scenario.UnfinishedWork;
         return new(
             EventCount: run.Events,
             DeliveredMessages: run.Network.Delivered,

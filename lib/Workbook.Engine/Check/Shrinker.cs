@@ -28,7 +28,7 @@ internal sealed class Shrinker
 
     public Shrinker(ScenarioRun failingRun, int maxReplays)
     {
-        if (failingRun.Message is null)
+        if (!failingRun.HasFinding)
             throw new ArgumentException("Only a run that breaks a property can be shrunk.");
 
         _property = failingRun.Property;
@@ -289,7 +289,7 @@ internal sealed class Shrinker
     /// <summary>Makes an attempt the smallest run so far, if it fails in the same way.</summary>
     private bool TryKeepRun(ScenarioRun? attempt)
     {
-        if (attempt?.Message is null) return false;
+        if (attempt is not { HasFinding: true }) return false;
         if (_property is not null && attempt.Property != _property) return false;
 
         // A run that is cut off proves no liveness violation.

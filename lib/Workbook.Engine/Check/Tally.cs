@@ -21,7 +21,7 @@ internal sealed record RunSummary(
     {
         // A search of all orders gives a run only its first choices. To repeat a failure, we keep
         // the run's own schedule, which has all of them.
-        var isFailedOrder = run.Message is not null && run.Run.ChosenOrder is not null;
+        var isFailedOrder = run.HasFinding && run.Run.ChosenOrder is not null;
         return new(
             isFailedOrder ? run.Run.Schedule : givenSchedule,
             run.Message,

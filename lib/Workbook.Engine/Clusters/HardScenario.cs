@@ -44,7 +44,7 @@ public static class HardScenario
 
     /// <summary>A run without a verdict must not count as a correct one.</summary>
     private static ScenarioRun RequireVerdict(ScenarioRun result) =>
-        result is { Message: null, MissingVerdict: { } missing } ? result.WithViolation(missing) : result;
+        result with { Outcome = result.Outcome.RequireVerdict() };
 
     private static ScenarioRun RunRecovery(ICluster cluster)
     {
@@ -58,7 +58,7 @@ public static class HardScenario
 
         if (cluster.UnrecoverableReason is null)
         {
-            if (causeOfDeath is null || result.Message is not null) return result;
+            if (causeOfDeath is null || result.HasFinding) return result;
             var message = $"The cluster said “{causeOfDeath}”, and then it recovered.";
             return result.WithViolation(new("a dead system stays dead", message) { IsInconclusive = true });
         }

@@ -91,12 +91,24 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
         error is IOException && CurrentScript.Value?.LastFailure is { Kind: FailureKind.GaveUp };
 
     /// <summary>Null if the process has crashed, or runs over real sockets.</summary>
-    private Simulation? LiveRun => OwnHost is SimulatedHost { IsOver: false } host ? host.Node.Simulation : null;
+    private Node? LiveNode => OwnHost is SimulatedHost { IsOver: false } host ? host.Node : null;
+
+    private Simulation? LiveRun => LiveNode?.Simulation;
+
+    /// <summary>Lets the protocol carry out a program's call, in sight of the observers.</summary>
+    private protected async Task<TResult> RunObserved<TResult>(ObservedCall<TResult> call, Func<Task<TResult>> protocol)
+    {
+        Announce(call);
+        var result = await protocol();
+        if (MayAct()) call.OnReturn?.Invoke(result);
+        return result;
+    }
 
     /// <summary>A client calls this when a request ends well. A wait then starts anew.</summary>
     protected void RecordAnswer()
     {
         if (CurrentScript.Value is { } script) script.LastFailure = null;
+        LiveNode?.HasLastRequestFailed = false;
         MarkProgress();
     }
 
@@ -104,10 +116,15 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     /// <param name="predicate">Follows the client's name: <c>has given up its append</c>.</param>
     protected void RecordFailure(FailureKind kind, string predicate)
     {
+        LiveNode?.HasLastRequestFailed = true;
+        if (kind == FailureKind.Aborted) CountAborts(1);
         if (CurrentScript.Value is not { } script || LiveRun is not { } run) return;
         script.LastFailure = new(Self, kind, $"{Self} {predicate}", script.Start, run.Now);
         if (kind == FailureKind.GaveUp) script.Report(script.LastFailure);
     }
+
+    /// <summary>A client calls this for the aborted attempts that it has repeated by itself.</summary>
+    private protected void CountAborts(int count) => LiveNode?.AbortCount += count;
 
     /// <summary>
     /// Is called for a script that is one call, whose result nobody else sees. A client that can
@@ -118,10 +135,7 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     {
     }
 
-    private void MarkProgress(TimeSpan ahead = default)
-    {
-        if (OwnHost is SimulatedHost { IsOver: false } host) host.Node.MarkProgress(ahead);
-    }
+    private void MarkProgress(TimeSpan ahead = default) => LiveNode?.MarkProgress(ahead);
 
     /// <summary>
     /// Starts a script that need not ever end. <see cref="Cluster{TSelf}.Quiesce"/> does not

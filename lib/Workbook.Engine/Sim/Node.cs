@@ -133,6 +133,12 @@ public sealed class Node
         Disk.Crash();
     }
 
+    /// <summary>Whether the last request of a client on this node has ended without success.</summary>
+    internal bool HasLastRequestFailed { get; set; }
+
+    /// <summary>The requests and the attempts at a transaction that were aborted on this node.</summary>
+    internal int AbortCount { get; set; }
+
     /// <param name="ahead">The time from now for which its client is known to be occupied.</param>
     internal void MarkProgress(TimeSpan ahead = default)
     {

@@ -221,12 +221,23 @@ public abstract class Process
     protected void Note(TraceEvent remark)
     {
         if (IsTraced) Host.Note(TraceKind.Note, remark.Text, remark);
+        Announce(remark);
     }
 
     /// <summary>Records a change of state that code can recognize by its type.</summary>
     protected void RecordEvent(TraceEvent state)
     {
         if (IsTraced) Host.Note(TraceKind.State, state.Text, state);
+        Announce(state);
+    }
+
+    /// <summary>
+    /// Tells the run's observers of an event, and leaves it out of the trace. See
+    /// <see cref="Simulation.Observe"/>. A process that has crashed announces nothing.
+    /// </summary>
+    protected void Announce(object happened)
+    {
+        if (Host is SimulatedHost { Simulation.Observers: { } observers } && MayAct()) observers(this, happened);
     }
 
     /// <summary>Records a change of state in the trace, such as <c>leader of term 3</c>.</summary>

@@ -143,7 +143,8 @@ internal static partial class NotebookRules
         if (string.IsNullOrWhiteSpace(cell.Source)) yield return $"Cell {cell.Id} is empty.";
     }
 
-    [GeneratedRegex("^(\\d\\d|extra|lab)-[a-z0-9]+(-[a-z0-9]+)*$|^examples$|^ask-your-own-question$")]
+    [GeneratedRegex(
+        "^(\\d\\d|extra|lab)-[a-z0-9]+(-[a-z0-9]+)*$|^examples$|^(ask-your-own-question|a-project-of-your-own)$")]
     private static partial Regex FileName();
 
     [GeneratedRegex(@"(?<!\?|\brun|\bcalls|\bRaft)\.Invoke\((?!"")|(Chart\.\w+|AxisStyle)<")]

@@ -45,7 +45,7 @@ public sealed class NotebookTests : IDisposable
     {
         var broken = Directory.EnumerateFiles(Folder, "*.ipynb").Select(NotebookFile.Read)
             .Where(notebook => !notebook.Name.StartsWith("lab-", StringComparison.Ordinal))
-            .Where(notebook => notebook.Name is not ("examples" or "ask-your-own-question"))
+            .Where(notebook => notebook.Name is not ("examples" or "ask-your-own-question" or "a-project-of-your-own"))
             .SelectMany(lecture => LectureRules.Broken(lecture).Concat(LectureRules.Untested(lecture))).ToList();
 
         Assert.True(broken.Count == 0, string.Join('\n', broken));

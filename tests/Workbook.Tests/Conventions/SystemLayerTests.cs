@@ -125,6 +125,9 @@ public sealed class SystemLayerTests
         var isTest = folders[0] == "tests";
         if (!isTest && !tree.FilePath.StartsWith(Systems, StringComparison.Ordinal)) return null;
         if (folders.Contains("Lesson")) return Layer.Lesson;
+
+        // ZooKeeper's recipes are programs, so they stand above the client's recorded calls.
+        if (tree.FilePath == $"{Systems}ZooKeeper/Recipes.cs") return Layer.Scenarios;
         return isTest || folders.Contains("Scenarios") ? Layer.Scenarios : Layer.Protocol;
     }
 }

@@ -62,6 +62,6 @@ public sealed class KeyValueScenariosTests
     {
         if (explored.Violations.Count > 0) Assert.Fail($"{explored}");
         Assert.Empty(explored.NeverReached);
-        Assert.DoesNotContain(ScenarioRun.CheckerGaveUp, explored.SometimesReached.Keys);
+        Assert.NotEqual(Verdict.Unknown, explored.Verdict);
     }
 }

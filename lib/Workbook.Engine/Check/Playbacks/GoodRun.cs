@@ -28,7 +28,7 @@ internal static class GoodRun
             var playback = new Playback(exploration, schedule);
             var states = CollectStates(playback);
             var result = playback.Play();
-            var isGood = result is { Message: null, IsUndecided: false } && playback.Error is null;
+            var isGood = result.Outcome.Verdict == Verdict.Yes && playback.Error is null;
             if (isGood && playback.Run.Nodes.Count > 0) runs.Add((playback.Run, states.Count));
             if (playback.IsTooLong) break;
         }

@@ -148,7 +148,7 @@ public sealed class Playback
         var result = Script is Action<Simulation> plainScript
             ? ScenarioRun.PlayScript(Run, plainScript)
             : ScenarioRun.PlayScript(Run, (Action<Simulation, HistoryRecorder>)Script, WatchCalls);
-        if (result.Message is not null || _moves.Count == 0) return result;
+        if (result.HasFinding || _moves.Count == 0) return result;
 
         var timeout = Run.Swarms.Select(swarm => swarm.Timeout).DefaultIfEmpty(1.Seconds()).Max();
         var end = Run.LastManualFaultAt + TimeoutsAfterLastMove * timeout;

@@ -13,6 +13,12 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
     public ScenarioRun? Judge(ScenarioRun run, TransactionHistory history, Property property)
     {
         var verdict = history.IsStrictlySerializable(SearchLimits.ForOneRun);
+        if (verdict.Verdict != Verdict.Yes && WriterTags.Correct(history, out var doubt) is { } corrected)
+        {
+            verdict = corrected.IsStrictlySerializable(SearchLimits.ForOneRun);
+            if (verdict.Verdict != Verdict.No && doubt is not null)
+                return run.MarkUndecided(doubt, advice: "Keep each value's writer with it.");
+        }
 
         // A run may be judged before its first commit, and nobody has seen anything wrong then.
         if (verdict.Verdict == Verdict.Yes || verdict.Reason == HistoryGaps.NoCommit) return null;

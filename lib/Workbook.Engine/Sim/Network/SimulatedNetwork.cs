@@ -258,8 +258,9 @@ public sealed partial class SimulatedNetwork
         var departure = _simulation.Now;
         if (Options.NicBytesPerSecond is { } cardRate)
         {
-            delivery.NicTime = ServiceQueue.ComputeServiceTime(delivery.Message.WireBytes(), cardRate);
-            departure = delivery.From.NicSendQueue.Serve(departure, delivery.NicTime);
+            var cardTime = ServiceQueue.ComputeServiceTime(delivery.Message.WireBytes(), cardRate);
+            if (cardTime > delivery.NicTime) delivery.NicTime = cardTime;
+            departure = delivery.From.NicSendQueue.Serve(departure, cardTime);
         }
 
         if (Options.LinkBytesPerSecond is { } rate)

@@ -65,7 +65,7 @@ internal sealed record CheckEnding(EndingKind Kind, string Headline, string Text
             return new(EndingKind.Waiting, headline, Join(DescribeWaits(playback), advice));
         }
 
-        if (result.Message is not null)
+        if (result.HasFinding)
         {
             var kind = excessNote is null ? EndingKind.Broken : EndingKind.Lesson;
             var failure = CheckFailure.Of(result);

@@ -34,7 +34,7 @@ internal sealed class CheckRecording
         _machines.ReadFinalState();
 
         // If the run that the check chose fails, it must be the check's counterexample.
-        if (isChosen && Result.Message is not null) counterexample ??= Result;
+        if (isChosen && Result.HasFinding) counterexample ??= Result;
         Ending = CheckEnding.Of(playback, Result, counterexample, hasMoves: script.Moves.Count > 0);
         if (Ending.IsFinal) _messages.LabelLastArrivals();
         _lines = _narration.ListLines(isCounterexample: counterexample is not null, _messages.FloodStart);

@@ -26,7 +26,7 @@ public sealed class CheckStage : IDisplay
         _check = check;
         var attackRun = attack is null ? null : PlayIfItShowsVerdict(check, attack);
         _schedule = attackRun is null ? Playback.ChooseSchedule(check) : attack;
-        _counterexample = attackRun?.Message is null ? check.Counterexample : attackRun;
+        _counterexample = attackRun is { HasFinding: true } ? attackRun : check.Counterexample;
         var seed = _schedule?.Seed ?? 0;
         _script = StageScript.Read($"seed {seed}; {moves}");
         if (_schedule is not null) _firstRecording = Record(_script);
@@ -97,7 +97,7 @@ public sealed class CheckStage : IDisplay
 
         var showsVerdict = check.Counterexample is { } counterexample
             ? run.Violation is { } violation && violation.IsLiveness == counterexample.Violation?.IsLiveness
-            : run.Message is null || run.Violation is { IsLiveness: false, IsInconclusive: false };
+            : !run.HasFinding || run.Violation is { IsLiveness: false, IsInconclusive: false };
         return showsVerdict ? run : null;
     }
 

@@ -8,19 +8,16 @@ namespace Workbook.CertificateTransparency;
 /// the log has kept its promise.
 /// </summary>
 /// <param name="rules">The rules in force.</param>
-public sealed class Browser(TransparencyRules rules) : LogWatcher(peer: "owner", checkInterval: 6.Hours(), rules)
+public sealed partial class Browser(TransparencyRules rules)
+    : LogWatcher(peer: "owner", checkInterval: 6.Hours(), rules)
 {
     private readonly TransparencyRules _rules = rules;
 
     /// <summary>The promise that the browser relies on, until the log has kept it.</summary>
     private Promise? _promise;
 
-    /// <summary>Whether the browser has accepted the forged certificate.</summary>
-    public bool IsFooled { get; private set; }
-
-    /// <summary>Opens a page. The thief M intercepts the request, and answers it.</summary>
-    /// <returns>A description of what the user sees.</returns>
-    public async Task<string> Open(string name)
+    /// <summary>Returns the certificate of a page, or null if the browser refuses it.</summary>
+    private async Task<Certificate?> Connect(string name)
     {
         var hello = await CallUntilAnswered<ServerHello>(TransparencyLog.Thief, new Hello(name));
 
@@ -29,13 +26,13 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher(peer: "owner",
         if (_rules.RequirePromise && !HasPromise(hello))
         {
             Note("refuses a certificate that no log knows");
-            return "refused: no log knows the certificate";
+            return null;
         }
 
         Journal.Append([hello]);
         Trust(hello);
         Note("sees a green lock");
-        return $"a green lock, and the page is {hello.Certificate.Key}'s";
+        return hello.Certificate;
     }
 
     /// <inheritdoc/>
@@ -73,7 +70,6 @@ public sealed class Browser(TransparencyRules rules) : LogWatcher(peer: "owner",
     {
         // §5.2: the browser trusts only certificates that a log has promised to publish.
         if (_rules == TransparencyRules.All) Assert(hello.Promise is not null);
-        IsFooled = true;
         _promise = hello.Promise;
     }
 }

@@ -7,42 +7,29 @@ namespace Workbook.Cops;
 /// One user's session (§4.3). It remembers the versions that it has seen, so that each put can name
 /// its dependencies. Overlapping calls run one at a time, in order.
 /// </summary>
-public sealed class CopsClient : ScriptedProcess<CopsClient>
+public sealed partial class CopsClient : ScriptedProcess<CopsClient>
 {
     private readonly CopsPlacement _placement;
     private readonly CopsRules _rules;
     private readonly CopsOptions _options;
-    private readonly CopsRecorder _history;
-
-    /// <summary>Each key's highest version that any client has put, for the final checks.</summary>
-    private readonly Dictionary<string, Stamp> _acknowledgedByKey;
 
     /// <summary>Each key's highest version that this client depends on, even indirectly.</summary>
     private readonly SortedDictionary<string, Stamp> _dependenciesByKey = new(StringComparer.Ordinal);
 
     /// <summary>The nearest dependencies: the last put, and the versions read since.</summary>
     private readonly List<Dependency> _nearest = [];
-    private Task _lastOperation = Task.CompletedTask;
     private int _putCount;
-    private int _valueCount;
 
-    internal CopsClient(
-        string datacenter, CopsPlacement placement, CopsRules rules, CopsOptions options,
-        CopsRecorder history, Dictionary<string, Stamp> acknowledged)
+    internal CopsClient(string datacenter, CopsPlacement placement, CopsRules rules, CopsOptions options)
     {
         Datacenter = datacenter;
         _placement = placement;
         _rules = rules;
         _options = options;
-        _history = history;
-        _acknowledgedByKey = acknowledged;
     }
 
     /// <summary>The datacenter that this client uses.</summary>
     public string Datacenter { get; private set; }
-
-    /// <summary>Whether one of its operations is still running.</summary>
-    public bool IsBusy => !_lastOperation.IsCompleted;
 
     /// <summary>
     /// The nearest dependencies of the client's next put. Versions that these already depend on are
@@ -56,88 +43,37 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// <summary>The number of times that its get transactions have started over.</summary>
     internal int TransactionRestarts { get; private set; }
 
-    /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
-    public string NewValue()
-    {
-        _valueCount++;
-        return $"{UniqueName}.{_valueCount}";
-    }
-
     /// <summary>
-    /// Writes a value. The put depends on everything before it, so it becomes the only nearest
-    /// dependency.
+    /// Writes a value, and returns its version. The put depends on everything before it, so it
+    /// becomes the only nearest dependency.
     /// </summary>
-    public Task Put(string key, string value) => RunInTurn(async () =>
+    private async Task<Stamp> WriteKey(string key, string value)
     {
-        var recordVersion = _history.BeginPut(UniqueName, CheckText(key), CheckText(value));
         _putCount++;
         var dependencies = _dependenciesByKey.Select(seen => new Dependency(seen.Key, seen.Value)).ToList();
         var request = new PutAfter(key, value, [.. _nearest], dependencies, UniqueName, _putCount);
         var written = await CallServer<Written>(key, request);
-        recordVersion(written.Version);
-
-        var highestVersion = _acknowledgedByKey.GetValueOrDefault(key, Stamp.None);
-        if (highestVersion.CompareTo(written.Version) < 0) _acknowledgedByKey[key] = written.Version;
         _nearest.Clear();
         AddToContext(key, written.Version);
-        return written;
-    });
-
-    /// <summary>Reads a key.</summary>
-    /// <returns>The value, or null if the key has none yet.</returns>
-    public async Task<string?> Get(string key)
-    {
-        var values = await RunInTurn(() => ReadKeys([key], isTransaction: false));
-        return values[0];
+        return written.Version;
     }
 
-    /// <summary>Reads several keys as they were at one moment (<c>get_trans</c>, §4.6).</summary>
-    public Task<IReadOnlyList<string?>> GetTransaction(params IReadOnlyList<string> keys) =>
-        RunInTurn(() => ReadKeys(keys, isTransaction: true));
-
-    /// <summary>
-    /// Moves to another datacenter, and waits until that has every version that this client has
-    /// seen.
-    /// </summary>
-    /// <exception cref="ArgumentException">There is no such datacenter.</exception>
-    public Task MoveTo(string datacenter) => RunInTurn(async () =>
+    /// <summary>Waits until the new datacenter has every version that this client has seen.</summary>
+    private async Task ChangeDatacenter(string datacenter)
     {
-        // RunInTurn needs a result, so this returns true, which nobody reads.
         Datacenter = _placement.CheckDatacenter(datacenter);
         if (!_rules.CheckContextAfterMove)
         {
             Note($"moves to {datacenter} without waiting for its context");
-            return true;
+            return;
         }
 
         foreach (var dependency in _nearest.ToList())
             await CallServer<Visible>(dependency.Key, new DepCheck(dependency));
-        return true;
-    });
-
-    /// <summary>
-    /// Runs one operation at a time, because a put depends on all earlier operations of its
-    /// session.
-    /// </summary>
-    private async Task<T> RunInTurn<T>(Func<Task<T>> operation)
-    {
-        var previousOperation = _lastOperation;
-        var completion = new TaskCompletionSource();
-        _lastOperation = completion.Task;
-        await previousOperation;
-        try
-        {
-            var result = await operation();
-            RecordAnswer();
-            return result;
-        }
-        finally
-        {
-            completion.SetResult();
-        }
     }
 
-    private async Task<IReadOnlyList<string?>> ReadKeys(IReadOnlyList<string> keys, bool isTransaction)
+    /// <summary>A get of one key, or a get transaction (<c>get_trans</c>, §4.6).</summary>
+    private async Task<Stored[]> ReadKeys(IReadOnlyList<string> keys, bool isTransaction)
     {
         var results = await TryFetchVersions(keys, isTransaction);
         while (results is null)
@@ -146,7 +82,6 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
             results = await TryFetchVersions(keys, isTransaction);
         }
 
-        _history.AddRead(UniqueName, keys, results);
         foreach (var (key, stored) in keys.Zip(results))
         {
             if (stored.Value is null || !_rules.DependOnGets) continue;
@@ -154,7 +89,7 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
             AddToContext(key, stored.Version);
         }
 
-        return [.. results.Select(stored => stored.Value)];
+        return results;
     }
 
     /// <summary>

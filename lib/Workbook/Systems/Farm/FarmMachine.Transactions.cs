@@ -1,5 +1,3 @@
-using System.Globalization;
-using Workbook.Check;
 using Workbook.Sim;
 
 namespace Workbook.Farm;
@@ -15,59 +13,27 @@ public sealed partial class FarmMachine
     private static readonly TimeSpan ReplyTimeout = 500.Microseconds();
     private static readonly TimeSpan ResendInterval = 100.Microseconds();
 
-    private readonly TransactionRecorder _history;
     private readonly Dictionary<(string Transaction, NodeId Primary), TaskCompletionSource<bool>> _lockReplies = [];
     private readonly Dictionary<string, StartedCommit> _commitsByTransaction = [];
     private int _transactionCount;
-    private int _runningCount;
 
     /// <summary>A commit that this machine has begun. A recovery may decide it instead.</summary>
     private sealed record StartedCommit(long Configuration, TaskCompletionSource<bool> RecoveryDecision);
 
-    /// <summary>Whether one of this machine's transactions is running.</summary>
-    public bool IsWorking => _runningCount > 0;
-
-    /// <summary>
-    /// Runs a transaction once. Several transactions may run at once.
-    /// </summary>
-    /// <returns>Whether it committed. A conflict makes it abort.</returns>
-    /// <exception cref="InvalidOperationException">The code did not await a call.</exception>
-    public async Task<bool> Run(Func<FarmTransaction, Task> code)
+    /// <summary>The execute phase, and then the commit. Returns whether it has committed.</summary>
+    private async Task<bool> RunTransaction(Func<FarmTransaction, Task> code)
     {
-        _runningCount++;
         _transactionCount++;
 
         // The count restarts at each boot, so the name includes the boot: B1.1@2. The usual
         // UniqueName won't do: it calls a rebooted B1 “B1.2”, which is also a backup's name.
-        var bootSuffix = Incarnation > 1 ? $"@{FormatNumber(Incarnation)}" : "";
-        var name = $"{Self}.{FormatNumber(_transactionCount)}{bootSuffix}";
-        var historyEntry = _history.Begin(_history.UnusedClientName(Self.Name), name);
+        var name = Incarnation > 1 ? $"{Self}.{_transactionCount}@{Incarnation}" : $"{Self}.{_transactionCount}";
         var transaction = new FarmTransaction(name, _configuration.RegionOf, ReadWhenUnlocked);
-        try
-        {
-            await transaction.Calls.RunCode(() => code(transaction));
-        }
-        catch
-        {
-            historyEntry.Abort();
-            _runningCount--;
-            throw;
-        }
-
-        foreach (var (key, read) in transaction.ReadSet)
-            historyEntry.Read(key, FormatNumber(read.Value), read.Writer ?? TransactionOperation.Initially);
-        foreach (var (key, value) in transaction.Writes) historyEntry.Write(key, FormatNumber(value));
+        await code(transaction);
 
         var isCommitted = await Commit(transaction);
-        if (isCommitted) historyEntry.Commit();
-        else historyEntry.Abort();
         Note(new OutcomeReported(name, isCommitted));
-        if (isCommitted) RecordAnswer();
-        else RecordFailure(FailureKind.Aborted, "has aborted its transaction");
-        _runningCount--;
         return isCommitted;
-
-        static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
     }
 
     private NodeId PrimaryOf(string key) => _configuration.ReplicasOf(key)[0];

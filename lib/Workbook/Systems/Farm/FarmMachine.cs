@@ -1,4 +1,3 @@
-using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -46,14 +45,11 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     /// <summary>True from a reboot or a promotion until recovery's decisions arrive.</summary>
     private bool _isBlocked;
 
-    internal FarmMachine(
-        NodeId manager, FarmConfiguration initialConfiguration, FarmMemory memory, TransactionRecorder history,
-        FarmRules rules)
+    internal FarmMachine(NodeId manager, FarmConfiguration initialConfiguration, FarmMemory memory, FarmRules rules)
     {
         _manager = manager;
         _configuration = initialConfiguration;
         _memory = memory;
-        _history = history;
         _rules = rules;
         _isRuleOff = rules != FarmRules.All;
     }

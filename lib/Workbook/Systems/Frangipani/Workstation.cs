@@ -9,7 +9,7 @@ namespace Workbook.Frangipani;
 /// run side by side, and may take effect in any order.
 /// </summary>
 /// <param name="options">The timeouts and intervals.</param>
-public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options) : ScriptedProcess<Workstation>
+public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions options) : ScriptedProcess<Workstation>
 {
     internal const int BlocksPerLease = 10_000;
 
@@ -59,9 +59,6 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// </summary>
     public bool IsLost { get; private set; }
 
-    /// <summary>Hears the directory and the name of each file that a program writes, moves or removes.</summary>
-    internal Action<int, string>? Observer { get; init; }
-
     /// <summary>The files that a move has taken out of one directory, and not put into the other.</summary>
     internal HashSet<string> HalfMovedFiles { get; } = [];
 
@@ -105,13 +102,9 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         return isNew;
     }
 
-    /// <summary>Deletes a file.</summary>
-    /// <returns>False if there is no such file.</returns>
-    /// <inheritdoc cref="List"/>
-    public async Task<bool> Remove(int directory, string name)
+    private async Task<bool> RemoveFile(int directory, string name)
     {
         RequireDirectory(directory);
-        Observer?.Invoke(directory, name);
         var parent = (await LockBlock(directory, LockMode.Write))!;
         var exists = parent.Names!.ContainsKey(name);
         if (exists)
@@ -124,15 +117,10 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         return exists || RefuseMissingFile(name);
     }
 
-    /// <summary>Moves a file to another directory.</summary>
-    /// <returns>False if there is no such file.</returns>
-    /// <inheritdoc cref="List"/>
-    public async Task<bool> Move(int from, int to, string name)
+    private async Task<bool> MoveFile(int from, int to, string name)
     {
         RequireDirectory(from);
         RequireDirectory(to);
-        Observer?.Invoke(from, name);
-        Observer?.Invoke(to, name);
 
         // A log record must not hold one directory twice, because a replay would skip the second.
         if (from == to) return (await List(from)).Contains(name);
@@ -180,16 +168,6 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         return inode.Text;
     }
 
-    /// <summary>Writes an existing file.</summary>
-    /// <returns>False if there is no such file.</returns>
-    /// <inheritdoc cref="List"/>
-    public Task<bool> Write(int directory, string name, string text)
-    {
-        Observer?.Invoke(directory, name);
-        return WriteFile(directory, name, text);
-    }
-
-    /// <summary>Writes a file for a caller that records the write itself.</summary>
     internal async Task<bool> WriteFile(int directory, string name, string text)
     {
         CheckText(text);

@@ -1,4 +1,3 @@
-using System.Text;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -11,19 +10,16 @@ namespace Workbook.Gfs;
 /// side, and may take effect in any order.
 /// </summary>
 /// <param name="options">Sizes and times.</param>
-public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options) : ScriptedProcess<GfsClient>
+public sealed partial class GfsClient(NodeId master, GfsRules rules, GfsOptions options) : ScriptedProcess<GfsClient>
 {
     private const int MaxAttemptsPerPrimary = 3;
 
     private readonly Dictionary<(string File, int Index), CacheEntry> _locationCache = [];
     private readonly Dictionary<string, ChunkLocation> _primaryByFile = [];
-    private int _recordCount;
     private int _pushCount;
     private int _orderCount;
 
-    /// <summary>
-    /// Counts calls of <see cref="Open"/>, so that a lookup notices one meanwhile.
-    /// </summary>
+    /// <summary>Counts how often a file was opened, so that a lookup notices that.</summary>
     private int _openCount;
 
     private readonly record struct CacheEntry(ChunkLocation Location, Instant ExpiresAt);
@@ -36,33 +32,9 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// <summary>The number of duplicate records that this client has found.</summary>
     public int DuplicatesFound { get; private set; }
 
-    /// <summary>Hears of this client's operations; null if nobody watches.</summary>
-    internal IGfsObserver? Observer { get; init; }
-
     private TimeSpan RetryPause => options.RpcTimeout / 10;
 
     private TimeSpan ReadTimeout => 10 * options.RpcTimeout;
-
-    /// <summary>
-    /// Appends a record, at least once: <see cref="Written"/> with its place in the file.
-    /// </summary>
-    /// <param name="text">The record's text. The default is the record's id.</param>
-    public async Task<Message> Append(string file, string? text = null)
-    {
-        // A client forgets its counter in a crash, so each boot has a new unique name.
-        _recordCount++;
-        var id = $"{UniqueName}.{_recordCount}";
-        var record = new GfsRecord(id, text ?? id);
-        var onOutcome = Observer?.BeginAppend(file, record);
-        return await ReportOutcome($"append to {file}", onOutcome, Append(file, record.ToBytes()));
-    }
-
-    /// <summary>Appends bytes as they are, at least once and in one piece.</summary>
-    public Task<Message> Append(string file, byte[] bytes)
-    {
-        var onOutcome = Observer?.BeginMutation(file, offset: null, bytes);
-        return ReportOutcome($"append to {file}", onOutcome, AppendBytes(file, bytes));
-    }
 
     private Task<Message> AppendBytes(string file, byte[] bytes)
     {
@@ -71,22 +43,6 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         var reason = $"A record may fill a quarter of a chunk, {options.MaxRecordSize} bytes with its id "
             + $"and checksum; this one has {bytes.Length}. Make several of it, or write it at an offset.";
         return Task.FromResult<Message>(new Refused(GfsError.Never, reason));
-    }
-
-    /// <summary>Writes text at an offset, as UTF-8.</summary>
-    /// <inheritdoc cref="Write(string, long, byte[])"/>
-    public Task<Message> Write(string file, long offset, string text) =>
-        Write(file, offset, Encoding.UTF8.GetBytes(text));
-
-    /// <summary>
-    /// Writes at an offset in a file. A write that is long, or crosses the end of a chunk, becomes
-    /// several operations, and other writes may come between them.
-    /// </summary>
-    public Task<Message> Write(string file, long offset, byte[] bytes)
-    {
-        CheckRange(offset, bytes.Length);
-        var onOutcome = Observer?.BeginMutation(file, offset, bytes);
-        return ReportOutcome($"write to {file}", onOutcome, WriteParts(file, offset, bytes));
     }
 
     private async Task<Message> WriteParts(string file, long offset, byte[] bytes)
@@ -107,41 +63,19 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         return new Written(offset);
     }
 
-    private void CheckRange(long offset, int length)
-    {
-        if (length < 0) throw new ArgumentException($"The length is {length}: give 0 or more.");
-
-        // A chunk's index is an int.
-        var maxOffset = (long)int.MaxValue * options.ChunkSize - length;
-        if (offset < 0 || offset > maxOffset)
-            throw new ArgumentException($"The offset is {offset}: give one from 0 to {maxOffset}.");
-    }
-
     private (int ChunkIndex, int OffsetInChunk) SplitOffset(long offsetInFile) =>
         ((int)(offsetInFile / options.ChunkSize), (int)(offsetInFile % options.ChunkSize));
 
     /// <summary>
     /// Forgets the cached locations of the file's chunks, so that the next access asks the master.
     /// </summary>
-    public void Open(string file)
+    private void ForgetLocations(string file)
     {
         if (!rules.ForgetLocations) return;
         _openCount++;
         _primaryByFile.Remove(file);
         var cachedChunks = _locationCache.Keys.Where(chunk => chunk.File == file).ToList();
         foreach (var chunk in cachedChunks) _locationCache.Remove(chunk);
-    }
-
-    /// <summary>Reads a part of a file, as far as the file goes: <see cref="ChunkData"/>.</summary>
-    public Task<Message> Read(string file, long offset, int length)
-    {
-        CheckRange(offset, length);
-
-        // A cached location may lead to a stale replica. GFS allows that, so the observer does not
-        // judge such a read.
-        var hasCachedLocations = _locationCache.Keys.Any(chunk => chunk.File == file);
-        var onOutcome = hasCachedLocations ? null : Observer?.BeginRead(file, offset, length);
-        return ReportOutcome($"read of {file}", onOutcome, ReadParts(file, offset, length));
     }
 
     private async Task<Message> ReadParts(string file, long offset, int length)
@@ -169,26 +103,15 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         return new ChunkData([.. bytes], Version: 0);
     }
 
-    /// <summary>Reads all records of a file.</summary>
-    /// <param name="filter">Whether to drop duplicate records (§2.7.2).</param>
-    /// <param name="open">
-    /// Whether to open the file first, and so ask the master where the chunks are.
-    /// </param>
-    /// <returns>The records, or null and a reason if a part cannot be read.</returns>
-    public async Task<(IReadOnlyList<GfsRecord>? Records, Refused? Why)> ReadRecords(
-        string file, bool filter = true, bool open = true)
+    /// <summary>Reads a file chunk by chunk, and drops duplicate records if asked to (§2.7.2).</summary>
+    private async Task<(IReadOnlyList<GfsRecord>? Records, Refused? Why)> ScanRecords(string file, bool filter)
     {
-        if (open) Open(file);
-
-        // GFS's promise holds only for a reader that opens the file and drops duplicates.
-        var onOutcome = filter && open ? Observer?.BeginRead(Self, file) : null;
         var records = new List<GfsRecord>();
         var seenIds = new HashSet<string>();
         for (var index = 0; ; index++)
         {
             var reply = await ReadChunk(file, index, offset: 0, options.ChunkSize);
             if (reply is Refused { Error: GfsError.EndOfFile }) break;
-            if (reply is Refused { Error: GfsError.NoSuchFile }) onOutcome?.Invoke(records);
             RecordOutcome($"read of {file}", reply);
             if (reply is not ChunkData data) return (null, (Refused)reply);
             foreach (var record in GfsRecord.FindAll(data.Bytes))
@@ -199,28 +122,14 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
             }
         }
 
-        onOutcome?.Invoke(records);
         return (records, null);
     }
 
-    /// <summary>
-    /// Asks the master for an operation on metadata: <see cref="Snapshot"/>, <see cref="Delete"/>
-    /// or <see cref="Undelete"/>.
-    /// </summary>
-    public async Task<Message> SendOrder(FileOrder order)
+    /// <summary>An order has an id, so that the master carries it out only once.</summary>
+    private Task<Message> AskMasterOnce(FileOrder order)
     {
         _orderCount++;
-        order = order with { Id = new DataId(UniqueName, _orderCount) };
-        var onOutcome = Observer?.BeginOrder(order);
-        return await ReportOutcome("order", onOutcome, AskMaster(order, options.MutationTimeout));
-    }
-
-    private async Task<Message> ReportOutcome(string name, Action<Message>? onOutcome, Task<Message> operation)
-    {
-        var reply = await operation;
-        onOutcome?.Invoke(reply);
-        RecordOutcome(name, reply);
-        return reply;
+        return AskMaster(order with { Id = new DataId(UniqueName, _orderCount) }, options.MutationTimeout);
     }
 
     private void RecordOutcome(string operation, Message reply)

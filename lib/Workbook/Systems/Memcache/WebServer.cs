@@ -12,24 +12,11 @@ namespace Workbook.Memcache;
 internal sealed record WebServerBackends(
     NodeId Cache, NodeId? Gutter, NodeId? WarmCache, NodeId Database, NodeId Master);
 
-/// <summary>Watches a web server's reads and writes from outside.</summary>
-internal interface IWebServerObserver
-{
-    /// <summary>A read begins. The web server passes its result to the returned action.</summary>
-    Action<Row> BeginRead(string key);
-
-    /// <summary>A write begins. The returned action gets the row that was committed.</summary>
-    Action<Row> BeginWrite(string key, string value);
-
-    /// <summary>A write is over, and the web server's own cache knows of it.</summary>
-    void OnWritten(string key, Row row);
-}
-
 /// <summary>
 /// A web server with the client library (§2, §3.1). It asks its cluster's cache first, and the
 /// database after a miss. Overlapping calls run side by side, and may take effect in any order.
 /// </summary>
-public sealed class WebServer : ScriptedProcess<WebServer>
+public sealed partial class WebServer : ScriptedProcess<WebServer>
 {
     // After this many timeouts, the web server assumes that the cache is dead.
     private const int MaxTimeouts = 3;
@@ -38,101 +25,55 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     private readonly MemcacheRules _rules;
     private readonly MemcacheOptions _options;
     private int _writeCount;
-    private int _valueCount;
 
-    internal WebServer(
-        WebServerBackends backends, MemcacheRules rules, MemcacheOptions options, IWebServerObserver observer)
+    internal WebServer(WebServerBackends backends, MemcacheRules rules, MemcacheOptions options)
     {
         _backends = backends;
         _rules = rules;
         _options = options;
-        Observer = observer;
     }
-
-    /// <summary>The number of user requests that are still running.</summary>
-    public int OpenRequests { get; private set; }
-
-    /// <summary>The observer of this server's reads and writes.</summary>
-    internal IWebServerObserver Observer { get; }
 
     /// <summary>The number of reads that gave up on the cache.</summary>
     internal int CacheBypassCount { get; private set; }
 
-    /// <summary>A value that nobody has written before: <c>c1.14</c></summary>
-    public string NewValue()
-    {
-        _valueCount++;
-        return $"{UniqueName}.{_valueCount}";
-    }
-
-    /// <summary>Reads a key.</summary>
-    public async Task<string> Read(string key)
-    {
-        CheckText(key);
-        OpenRequests++;
-        var endRead = Observer.BeginRead(key);
-        var row = await FetchRow(key);
-        OpenRequests--;
-        endRead(row);
-        RecordAnswer();
-        return row.Value;
-    }
-
     /// <summary>
-    /// Writes a key. It changes the database first, then deletes the cached value, and only then
-    /// returns (§2).
+    /// A write changes the database first, then deletes the cached value, and only then returns
+    /// (§2).
     /// </summary>
-    public async Task Write(string key, string value)
+    private async Task<Row> WriteRow(string key, string value)
     {
-        CheckText(key);
-        CheckText(value);
-        OpenRequests++;
-        var reportCommit = Observer.BeginWrite(key, value);
         var hasMarker = _backends.Database != _backends.Master && _rules.RemoteMarkers;
-
-        var hasCacheAnswered = true;
-        if (hasMarker) hasCacheAnswered = await TryCallCache(new SetMarker(key));
-        if (!_rules.WriteBeforeDelete) hasCacheAnswered &= await TryInvalidate(key);
+        if (hasMarker) await TellCache(new SetMarker(key));
+        if (!_rules.WriteBeforeDelete) await Invalidate(key);
 
         _writeCount++;
         var write = new Write(key, value, hasMarker, UniqueName, _writeCount);
         var row = (await CallDatabase<Committed>(_backends.Master, write)).Row;
-        reportCommit(row);
 
         if (!_rules.DeleteInOwnCluster) Note(new OwnDeleteSkipped(key, _backends.Cache));
-        if (_rules.WriteBeforeDelete) hasCacheAnswered &= await TryInvalidate(key);
-        if (!_rules.DeleteRatherThanSet) await TryCallCache(new Replace(key, row));
-        if (hasCacheAnswered) Observer.OnWritten(key, row);
-        RecordAnswer();
-        OpenRequests--;
+        if (_rules.WriteBeforeDelete) await Invalidate(key);
+        if (!_rules.DeleteRatherThanSet) await TellCache(new Replace(key, row));
+        return row;
     }
 
-    /// <summary>
-    /// Deletes a key from the cache, and returns false only if the cache stays silent. With either
-    /// of two rules off, a writer sends no delete. Then no answer is missing, so this returns true.
-    /// </summary>
-    private async Task<bool> TryInvalidate(string key)
+    private async Task Invalidate(string key)
     {
-        var skipsDelete = !_rules.DeleteInOwnCluster || !_rules.DeleteRatherThanSet;
-        if (skipsDelete) return true;
-        return await TryCallCache(new Delete(key));
+        if (_rules.DeleteInOwnCluster && _rules.DeleteRatherThanSet) await TellCache(new Delete(key));
     }
 
     /// <summary>
-    /// Sends the cache a message, and returns false if it stays silent. Nobody waits for a dead
-    /// cache, because the database repeats all deletes (§4.1).
+    /// Sends the cache a message, and gives up if it stays silent. Nobody waits for a dead cache,
+    /// because the database repeats all deletes (§4.1).
     /// </summary>
-    private async Task<bool> TryCallCache(Message message)
+    private async Task TellCache(Message message)
     {
         // This ties the attempts together, so that a late reply to an earlier one still counts.
         var attempts = new AttemptGroup();
         for (var timeouts = 0; timeouts < MaxTimeouts; timeouts++)
         {
             var reply = await Call<Done>(_backends.Cache, message, _options.RepeatAfter, attempts);
-            if (reply is not null) return true;
+            if (reply is not null) return;
         }
-
-        return false;
     }
 
     /// <summary>

@@ -21,7 +21,7 @@ public partial class PbftReplica
         Persist(state);
 
         var checkpoint = key.Sign(new Checkpoint(state.Number, state.ComputeDigest()));
-        ReportEvent(new ReachedState(state.Number, checkpoint.Digest, IsFetched: false));
+        Note(new ReachedState(state.Number, checkpoint.Digest, IsFetched: false));
         Multicast(checkpoint);
         OnCheckpoint(checkpoint);
     }
@@ -55,7 +55,7 @@ public partial class PbftReplica
         if (isStateNeeded)
         {
             Apply(state!);
-            ReportEvent(new ReachedState(stable.Number, state!.ComputeDigest(), IsFetched: true));
+            Note(new ReachedState(stable.Number, state!.ComputeDigest(), IsFetched: true));
         }
 
         AdoptStableCheckpoint(stable);

@@ -83,7 +83,7 @@ public partial class PbftReplica
         var certificates = _log.Values.Select(slot => slot.PreparedCertificate).OfType<PreparedCertificate>();
         var change = key.Sign(new ViewChange(view, StableCheckpoint, rules.CarryCertificates ? [.. certificates] : []));
         Persist(change);
-        ReportEvent(new LeftView(view, hasTimedOut));
+        Note(new LeftView(view, hasTimedOut));
         Multicast(change);
         ContinueViewChange();
     }
@@ -134,7 +134,7 @@ public partial class PbftReplica
             Apply(proposal);
 
         // The event comes first, because the write may survive a crash that ends this handler.
-        ReportEvent(new EnteredView(newView));
+        Note(new EnteredView(newView));
         PersistAll();
 
         if (IsPrimary) Multicast(newView);

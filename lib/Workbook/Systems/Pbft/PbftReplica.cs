@@ -43,9 +43,6 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
 
     internal IReadOnlyDictionary<long, Slot> Log => _log;
 
-    /// <summary>Called for each event that matters to the properties.</summary>
-    internal Action<NodeId, TraceEvent>? OnEvent { get; init; }
-
     private int Quorum => _proofs.Quorum;
 
     /// <summary>
@@ -109,12 +106,6 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     {
         if (!_log.ContainsKey(number)) _log[number] = new Slot();
         return _log[number];
-    }
-
-    private void ReportEvent(TraceEvent traceEvent)
-    {
-        Note(traceEvent);
-        OnEvent?.Invoke(Self, traceEvent);
     }
 
     /// <summary>Writes a record to the disk, before any message can reveal it.</summary>

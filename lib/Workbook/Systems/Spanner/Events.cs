@@ -47,15 +47,5 @@ internal sealed record ServedBeyondLog(SnapshotRead Read, TimeSpan LogEnd) : Tra
         + $"but its log ends at {TrueTime.Format(LogEnd)}";
 }
 
-/// <summary>
-/// Hears of the versions that replicas serve and store. Unlike a reader of the trace, it also hears
-/// of them in runs that keep no trace.
-/// </summary>
-internal interface IVersionObserver
-{
-    /// <summary>A replica has answered a read as of that time with this version.</summary>
-    void OnServed(string key, TimeSpan at, TimestampedValue value);
-
-    /// <summary>A replica has stored a new version.</summary>
-    void OnStored(NodeId replica, string key, TimestampedValue value);
-}
+/// <summary>A replica has stored a new version of a record.</summary>
+internal sealed record VersionStored(string Key, TimestampedValue Value);

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Workbook.Check;
-using Workbook.Clusters;
 using Workbook.Raft;
 using Workbook.Sim;
 
@@ -11,13 +8,13 @@ namespace Workbook.Spanner;
 /// Overlapping reads run one at a time, in order. The code must await every read, and a call after
 /// its end is refused.
 /// </summary>
-public sealed class SpannerTransaction
+public sealed partial class SpannerTransaction
 {
     private readonly Func<string, string> _groupOf;
-    private readonly Func<SpannerTransaction, string, Task<long>> _readRecord;
+    private readonly Func<SpannerTransaction, string, Task<TimestampedValue>> _readRecord;
 
     internal SpannerTransaction(
-        Ticket ticket, Func<string, string> groupOf, Func<SpannerTransaction, string, Task<long>> read)
+        Ticket ticket, Func<string, string> groupOf, Func<SpannerTransaction, string, Task<TimestampedValue>> read)
     {
         Ticket = ticket;
         _groupOf = groupOf;
@@ -26,9 +23,7 @@ public sealed class SpannerTransaction
 
     internal Ticket Ticket { get; }
 
-    internal TransactionCalls Calls { get; } = new();
-
-    internal Dictionary<string, long> Reads { get; } = [];
+    internal Dictionary<string, TimestampedValue> Reads { get; } = [];
 
     /// <summary>The session in which each group holds this transaction's locks.</summary>
     internal Dictionary<string, string> SessionsByGroup { get; } = [];
@@ -41,34 +36,18 @@ public sealed class SpannerTransaction
     /// </summary>
     internal IReadOnlyList<string> Groups => [.. Writes.Keys.Concat(Reads.Keys).Select(_groupOf).Distinct()];
 
-    /// <summary>
-    /// Reads a record, and locks it until the end. It does not see what this transaction writes.
-    /// </summary>
-    public Task<long> Get(string key)
+    /// <summary>A record is read once, under a lock. The buffered writes don't show (§4.2.1).</summary>
+    private async Task<TimestampedValue> ReadRecord(string key)
     {
-        CheckKey(key);
-        return Calls.RunInTurn(async () =>
-        {
-            if (!Reads.ContainsKey(key)) Reads[key] = await _readRecord(this, key);
-            return Reads[key];
-        });
+        if (!Reads.ContainsKey(key)) Reads[key] = await _readRecord(this, key);
+        return Reads[key];
     }
 
-    /// <summary>Buffers a new value for a record.</summary>
-    /// <exception cref="ArgumentException">There is no such record.</exception>
-    public void Put(string key, long number)
-    {
-        CheckKey(key);
-        Calls.ThrowIfEnded();
-        Writes[key] = number;
-    }
-
-    /// <summary>The lookup throws if there is no such record.</summary>
-    private void CheckKey(string key) => _groupOf(key);
+    private void BufferWrite(string key, long number) => Writes[key] = number;
 }
 
 /// <summary>Runs transactions, and reads the past.</summary>
-public sealed class SpannerClient : GroupClient<SpannerClient>
+public sealed partial class SpannerClient : GroupClient<SpannerClient>
 {
     private const int MaxAttempts = 30;
 
@@ -76,82 +55,48 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
     private readonly SpannerOptions _options;
     private readonly SpannerRules _rules;
     private readonly TrueTime _clock;
-    private readonly TransactionRecorder _history;
     private int _transactionCount;
-    private int _runningCount;
 
     internal SpannerClient(
-        Placement placement,
-        Groups groups,
-        SpannerOptions options,
-        SpannerRules rules,
-        TrueTime clock,
-        TransactionRecorder history)
+        Placement placement, Groups groups, SpannerOptions options, SpannerRules rules, TrueTime clock)
         : base(groups, options.ClientTimeout, options.RetryAfter)
     {
         _placement = placement;
         _options = options;
         _rules = rules;
         _clock = clock;
-        _history = history;
     }
-
-    /// <summary>Whether one of this client's transactions is running.</summary>
-    public bool IsBusy => _runningCount > 0;
 
     private sealed class WoundedException : Exception;
 
     /// <summary>
-    /// Runs a read-write transaction. Its code may run several times, because older transactions
-    /// can abort it. Several transactions may run at once.
+    /// Runs a read-write transaction until it commits, or its outcome is unknown. Each attempt has
+    /// the age of the first, so in the end it is the oldest, and nobody wounds it.
     /// </summary>
-    /// <returns>Whether it committed, or null if the outcome is unknown.</returns>
-    /// <exception cref="InvalidOperationException">The code did not await a call.</exception>
-    public async Task<bool?> Run(Func<SpannerTransaction, Task> code)
+    private async Task<bool?> RunTransaction(Func<SpannerTransaction, Task> code)
     {
-        _runningCount++;
-        try
+        var firstAttemptAt = _clock.Now().Latest;
+        bool? outcome = false;
+        for (var attempt = 0; attempt < MaxAttempts && outcome == false; attempt++)
         {
-            var firstAttemptAt = _clock.Now().Latest;
-            bool? outcome = false;
-            for (var attempt = 0; attempt < MaxAttempts && outcome == false; attempt++)
-            {
-                if (attempt > 0) await Sleep(Random.Next(TimeSpan.Zero, 5.Milliseconds()));
-                outcome = await RunOnce(new Ticket(TakeNextName(), firstAttemptAt), code);
-            }
+            if (attempt > 0) await Sleep(Random.Next(TimeSpan.Zero, 5.Milliseconds()));
+            outcome = await RunOnce(new Ticket(TakeNextName(), firstAttemptAt), code);
+        }
 
-            RecordTransaction(outcome, MaxAttempts);
-            return outcome;
-        }
-        finally
-        {
-            _runningCount--;
-        }
+        return outcome;
     }
 
-    /// <summary>Reads some records as they were at one moment, without a lock (§4.1.4).</summary>
-    /// <param name="keys">The records to read.</param>
-    /// <param name="replica">The replica to ask, from 1. The default is a random one.</param>
-    /// <param name="past">
-    /// The timestamp of the read. The default is now. The history leaves out reads of the past,
-    /// because they are stale on purpose.
-    /// </param>
-    /// <returns>The numbers; null when there was no answer.</returns>
-    public async Task<IReadOnlyList<long>?> ReadSnapshot(
-        IReadOnlyList<string> keys, int? replica = null, TimeSpan? past = null)
+    /// <summary>A read-only transaction (§4.1.4). A key is missing if no replica answered.</summary>
+    /// <param name="name">The transaction's name; null for a read of the past.</param>
+    private async Task<Dictionary<string, TimestampedValue>> ReadVersions(
+        string? name, IReadOnlyList<string> keys, int? replica, TimeSpan? past)
     {
-        var groups = keys.GroupBy(_placement.GroupOf).ToList();
-        if (replica is { } number && groups.Any(group => number < 1 || number > _placement.MembersOf(group.Key).Count))
-            throw new ArgumentException($"There is no replica {number}; the first one is 1.");
-
-        _runningCount++;
-        var historyEntry = past is null ? _history.Begin(_history.UnusedClientName(Self.Name), TakeNextName()) : null;
         var timestamp = past ?? ChooseReadTime();
         var values = new Dictionary<string, TimestampedValue>();
-        if (!_rules.ReadAtLatest && past is null) Note(new OwnClockTrusted(historyEntry?.Name));
-        if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {historyEntry?.Name}");
+        if (!_rules.ReadAtLatest && past is null) Note(new OwnClockTrusted(name));
+        if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {name}");
 
-        foreach (var group in groups)
+        foreach (var group in keys.GroupBy(_placement.GroupOf))
         {
             var keysPerRequest = _rules.ReadSnapshots ? group.Count() : 1;
             foreach (var batch in group.Chunk(keysPerRequest))
@@ -163,21 +108,8 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
             }
         }
 
-        foreach (var (key, value) in values)
-            historyEntry?.Read(key, FormatNumber(value.Number), value.Writer ?? TransactionOperation.Initially);
-        _runningCount--;
-
-        var hasAllValues = keys.All(values.ContainsKey);
-        if (hasAllValues) historyEntry?.Commit();
-        else historyEntry?.GiveUp();
-
-        if (hasAllValues) RecordAnswer();
-        else RecordFailure(FailureKind.GaveUp, "has given up its read");
-
-        return hasAllValues ? [.. keys.Select(key => values[key].Number)] : null;
+        return values;
     }
-
-    private static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     private string TakeNextName()
     {
@@ -207,12 +139,11 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
     private async Task<bool?> RunOnce(Ticket ticket, Func<SpannerTransaction, Task> code)
     {
-        var historyEntry = _history.Begin(_history.UnusedClientName(Self.Name), ticket.Name);
         var transaction = new SpannerTransaction(ticket, _placement.GroupOf, ReadWithLock);
         var hasCodeFinished = false;
         try
         {
-            await transaction.Calls.RunCode(() => code(transaction));
+            await code(transaction);
             hasCodeFinished = true;
         }
         catch (WoundedException)
@@ -223,21 +154,15 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
         {
             if (!hasCodeFinished)
             {
-                historyEntry.Abort();
                 var members = transaction.Groups.SelectMany(_placement.MembersOf);
                 foreach (var member in members) Send(member, new Rollback(ticket.Name));
             }
         }
 
-        foreach (var (key, number) in transaction.Writes) historyEntry.Write(key, FormatNumber(number));
         var outcome = await Commit(transaction);
-        if (outcome is null) historyEntry.GiveUp();
-        else if (outcome.IsCommitted) historyEntry.Commit();
-        else historyEntry.Abort();
-
         return outcome?.IsCommitted;
 
-        async Task<long> ReadWithLock(SpannerTransaction transaction, string key)
+        async Task<TimestampedValue> ReadWithLock(SpannerTransaction transaction, string key)
         {
             var group = _placement.GroupOf(key);
             var reply = await Ask<Message>(group, new Read(ticket, key));
@@ -245,8 +170,7 @@ public sealed class SpannerClient : GroupClient<SpannerClient>
 
             transaction.SessionsByGroup.TryAdd(group, session);
             if (_rules.RefuseLostLocks && transaction.SessionsByGroup[group] != session) throw new WoundedException();
-            historyEntry.Read(key, FormatNumber(value.Number), value.Writer ?? TransactionOperation.Initially);
-            return value.Number;
+            return value;
         }
     }
 

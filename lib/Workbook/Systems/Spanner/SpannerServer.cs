@@ -30,15 +30,13 @@ internal sealed record Decision(string Name, TimeSpan At, bool IsCommitted, IRea
 /// <param name="groups">All groups.</param>
 /// <param name="records">The records with their initial values.</param>
 /// <param name="options">The timeouts.</param>
-/// <param name="observer">Hears of this replica's reads and writes.</param>
 internal sealed partial class SpannerServer(
     string group,
     Groups groups,
     IReadOnlyDictionary<string, long> records,
     TrueTime clock,
     SpannerRules rules,
-    SpannerOptions options,
-    IVersionObserver observer)
+    SpannerOptions options)
     : GroupMember<SpannerEntry>(groups)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromTicks(1);
@@ -152,7 +150,6 @@ internal sealed partial class SpannerServer(
         foreach (var undecided in _preparesByTransaction.Values.Where(prepare => prepare.At <= read.At))
             Note($"answers as of {FormatTime(read.At)}, although {undecided.Name} is undecided");
         var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
-        foreach (var (key, value) in read.Keys.Zip(values)) observer.OnServed(key, read.At, value);
 
         // A replica may have a commit before its commit wait is over, and must not show it early.
         await WaitUntilPast(values.Max(value => value.At));
@@ -173,7 +170,7 @@ internal sealed partial class SpannerServer(
             Assert(_isRuleOff || value.At > _versions[key][^1].At);
             if (value.At > VersionAt(key, TimeSpan.MaxValue).At) _newestByKey[key] = value;
             _versions[key].Add(value);
-            observer.OnStored(Self, key, value);
+            Announce(new VersionStored(key, value));
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -16,12 +15,10 @@ internal sealed class LieException(string message) : Exception(message)
 /// <param name="Keys">Everybody's keys.</param>
 /// <param name="MembersByGroup">The members of each group, who may change its files.</param>
 /// <param name="Rules">The rules in force.</param>
-/// <param name="Recorder">Records the users' operations and their results.</param>
 internal sealed record SundrConfig(
     SundrKeys Keys,
     IReadOnlyDictionary<string, IReadOnlyList<string>> MembersByGroup,
-    SundrRules Rules,
-    HistoryRecorder Recorder)
+    SundrRules Rules)
 {
     /// <summary>The consistency server.</summary>
     public static readonly NodeId Server = "server";
@@ -49,13 +46,9 @@ internal sealed record SundrConfig(
 /// shorten to <c>login.c</c>. A client that catches the server lying stops for good. Overlapping
 /// calls run one at a time, in order.
 /// </summary>
-public abstract class SundrClient : ScriptedProcess<SundrClient>
+public abstract partial class SundrClient : ScriptedProcess<SundrClient>
 {
     private const string LieFile = "lie";
-
-    /// <summary>Completes when the newest operation in the queue has ended.</summary>
-    private Task _lastOperation = Task.CompletedTask;
-    private int _textCount;
 
     private protected SundrClient(SundrConfig config) => Config = config;
 
@@ -63,16 +56,6 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     /// The lie that the client has detected, in one sentence, or null if there is none.
     /// </summary>
     public string? DetectedLie { get; private set; }
-
-    /// <summary>Whether an operation is in progress.</summary>
-    public bool IsBusy { get; private set; }
-
-    /// <summary>A text that nobody has written before: <c>A.3</c></summary>
-    public string CreateUniqueText()
-    {
-        _textCount++;
-        return $"{UniqueName}.{_textCount}";
-    }
 
     private protected SundrConfig Config { get; }
 
@@ -84,17 +67,6 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
 
     /// <summary>The number of the client's last operation.</summary>
     private protected int OperationNumber { get; set; }
-
-    /// <summary>
-    /// Returns a file's contents, or null if the file does not exist or the client has detected a
-    /// lie.
-    /// </summary>
-    /// <param name="path">The file: <c>A/login.c</c>.</param>
-    public Task<string?> Read(string path) => EnqueueOperation(path, text: null);
-
-    /// <summary>Writes a file that belongs to the user, or to one of the user's groups.</summary>
-    /// <exception cref="ArgumentException">The file belongs to somebody else.</exception>
-    public Task Write(string path, string text) => EnqueueOperation(path, CheckText(text));
 
     /// <inheritdoc/>
     protected override void Start()
@@ -145,52 +117,4 @@ public abstract class SundrClient : ScriptedProcess<SundrClient>
     private string ToFullPath(string path) => path.Contains('/') ? path : $"{Self.Name}/{path}";
 
     private protected static string OwnerOf(string fullPath) => fullPath.Split('/')[0];
-
-    /// <summary>
-    /// Runs operations one at a time, even if several programs call at once, because each signature
-    /// builds on the previous one.
-    /// </summary>
-    private Task<string?> EnqueueOperation(string path, string? text)
-    {
-        // A task would hide the error from a caller that forgets to await it.
-        if (FindPathError(path, isWrite: text is not null) is { } error) throw new ArgumentException(error);
-        return RunInTurn();
-
-        async Task<string?> RunInTurn()
-        {
-            var previousOperation = _lastOperation;
-            var completion = new TaskCompletionSource();
-            _lastOperation = completion.Task;
-            await previousOperation;
-            var result = DetectedLie is null ? await RunAndRecord(ToFullPath(path), text) : null;
-            completion.SetResult();
-            return result;
-        }
-    }
-
-    private async Task<string?> RunAndRecord(string fullPath, string? text)
-    {
-        if (Config.HasAllRules) Assert(!IsBusy);
-        IsBusy = true;
-        var call = Config.Recorder.Invoke(Self.Name, text is null ? "read" : "write", fullPath, text);
-        try
-        {
-            var result = await RunOperation(fullPath, OwnerOf(fullPath), text);
-            call.Return(result);
-            RecordAnswer();
-            return result;
-        }
-        catch (LieException lie)
-        {
-            // The client has not signed the operation, so the operation counts as failed.
-            call.Fail();
-            ReportLie(lie);
-            RecordFailure(FailureKind.Aborted, "has caught the server lying, and has stopped");
-            return null;
-        }
-        finally
-        {
-            IsBusy = false;
-        }
-    }
 }

@@ -25,3 +25,6 @@ internal sealed record WentLive : TraceEvent
 {
     public override string Text => "live";
 }
+
+/// <summary>A guest is about to take an input.</summary>
+internal sealed record InputDelivered(LogEntry Entry);

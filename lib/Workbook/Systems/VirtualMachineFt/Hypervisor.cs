@@ -38,7 +38,6 @@ public sealed partial class Hypervisor(
     FtRules rules,
     FtOptions options) : Process
 {
-    private readonly List<InputRecording> _recordings = [];
     private readonly bool _isRuleOff = rules != FtRules.All;
 
     // Bounce buffers (§3.4): input waits here until the guest takes its interrupt.
@@ -67,9 +66,6 @@ public sealed partial class Hypervisor(
 
     /// <summary>The guest; null in a spare.</summary>
     public Cpu? Guest { get; private set; }
-
-    /// <summary>The inputs of this computer's guest, one recording per pair.</summary>
-    public IReadOnlyList<InputRecording> Recordings => _recordings;
 
     /// <summary>Whether this computer answers clients.</summary>
     public bool IsServing => Role is FtRole.Primary or FtRole.Live;
@@ -118,7 +114,6 @@ public sealed partial class Hypervisor(
         Guest = guest;
         _lastHeardAt = Now;
         _chargedInstructions = guest.Executed;
-        _recordings.Add(new InputRecording(pair, Self, guest));
         RecordEvent(new PairJoined(role, pair));
     }
 
@@ -153,7 +148,7 @@ public sealed partial class Hypervisor(
     private void DeliverToGuest(LogEntry entry)
     {
         var deliveredEntry = entry with { At = Guest!.Executed };
-        if (Role != FtRole.Live) _recordings[^1].Add(deliveredEntry);
+        Announce(new InputDelivered(deliveredEntry));
         Guest.Take(deliveredEntry);
     }
 
@@ -268,7 +263,6 @@ public sealed partial class Hypervisor(
 
         Role = FtRole.Live;
         _isTakingOver = false;
-        _recordings[^1].End();
         RecordEvent(new WentLive());
         StopReplicating();
     }

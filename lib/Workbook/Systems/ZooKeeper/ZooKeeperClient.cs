@@ -48,7 +48,7 @@ public sealed class Watch
 /// <param name="servers">The servers, in the order in which the client tries them.</param>
 /// <param name="options">Its session's timeout.</param>
 /// <param name="script">The script that it runs when it boots; none when left out.</param>
-public sealed class ZooKeeperClient(
+public sealed partial class ZooKeeperClient(
     IReadOnlyList<NodeId> servers, ZooKeeperOptions options, Func<ZooKeeperClient, Task>? script = null)
     : ScriptedProcess<ZooKeeperClient>
 {
@@ -62,7 +62,6 @@ public sealed class ZooKeeperClient(
     private Channel? _channel;
 
     private (WatchKind Kind, string Path) _newestWatch;
-    private ErrorCode _lastError;
 
     /// <summary>The index of its current server; −1 before the first connection.</summary>
     private int _serverIndex = -1;
@@ -96,41 +95,8 @@ public sealed class ZooKeeperClient(
     /// <summary>The path of its newest watch; null if that has fired, or there is none.</summary>
     internal string? WatchedPath => _watches.ContainsKey(_newestWatch) ? _newestWatch.Path : null;
 
-    /// <summary>Hears of its requests and replies; null if nobody watches.</summary>
-    internal IZooKeeperObserver? Observer { get; init; }
-
     /// <summary>The epochs of the simple locks that this client's scripts have taken.</summary>
     internal HashSet<long> TakenLockEpochs { get; } = [];
-
-    /// <summary>Creates a znode; the reply has its path.</summary>
-    public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
-        SubmitRequest(new Create(TakeNextXid(), path, CheckText(data), flags));
-
-    /// <summary>Deletes a znode if it has the given version; −1 matches any version.</summary>
-    public Task<ZooKeeperReply> Delete(string path, int version = -1) =>
-        SubmitRequest(new Delete(TakeNextXid(), path, version));
-
-    /// <summary>Sets what a znode holds if it has that version; −1 is any.</summary>
-    public Task<ZooKeeperReply> SetData(string path, string data, int version = -1) =>
-        SubmitRequest(new SetData(TakeNextXid(), path, CheckText(data), version));
-
-    /// <summary>Asks whether a znode exists. The watch is set even if it does not.</summary>
-    public Task<ZooKeeperReply> Exists(string path, Watch? watch = null) =>
-        SubmitRequest(new Exists(TakeNextXid(), path, watch is not null), watch);
-
-    /// <summary>Reads a znode's data.</summary>
-    public Task<ZooKeeperReply> GetData(string path, Watch? watch = null) =>
-        SubmitRequest(new GetData(TakeNextXid(), path, watch is not null), watch);
-
-    /// <summary>The names of a znode's children.</summary>
-    public Task<ZooKeeperReply> GetChildren(string path, Watch? watch = null) =>
-        SubmitRequest(new GetChildren(TakeNextXid(), path, watch is not null), watch);
-
-    /// <summary>Makes later reads see every write that finished before this call.</summary>
-    public Task<ZooKeeperReply> Sync(string path = "/") => SubmitRequest(new Sync(TakeNextXid(), path));
-
-    /// <summary>Ends the session; its ephemeral znodes go at once.</summary>
-    public Task<ZooKeeperReply> Close() => SubmitRequest(new CloseSession(TakeNextXid()));
 
     /// <summary>
     /// Starts a new session after the old one has ended. The new session owns none of the old one's
@@ -157,7 +123,6 @@ public sealed class ZooKeeperClient(
     /// <inheritdoc/>
     protected override void Start()
     {
-        Observer?.OnClientReset(this);
         _connectionNumbers = new ConnectionNumbers(Incarnation);
         ConnectToNext();
         KeepAlive();
@@ -181,11 +146,11 @@ public sealed class ZooKeeperClient(
                 ResumeSession(connected);
                 break;
             case Expired:
-                Observer?.OnExpired(this);
+                Announce(new ExpiryHeard());
                 EndSession();
                 break;
             case Notification notification:
-                Observer?.OnNotification(this);
+                Announce(new NotificationHeard());
                 FireWatches(notification);
                 break;
             case ZooKeeperReply reply:
@@ -196,61 +161,13 @@ public sealed class ZooKeeperClient(
 
     private long TakeNextXid() => ++_lastXid;
 
-    private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch = null)
+    private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch)
     {
-        CheckPath(request);
         var pending = new OpenRequest(request, watch, new());
-        Observer?.OnRequest(this, request);
         if (State == SessionState.Expired) FailRequest(pending, ErrorCode.SessionExpired);
         else if (State == SessionState.Connected) SendRequest(pending);
         else _unsentRequests.Enqueue(pending);
-        return AwaitReply(pending);
-    }
-
-    private async Task<ZooKeeperReply> AwaitReply(OpenRequest pending)
-    {
-        var reply = await pending.Reply.Task;
-        _lastError = reply.Error;
-        if (reply.Error != ErrorCode.ConnectionLoss)
-        {
-            RecordAnswer();
-            return reply;
-        }
-
-        var request = pending.Request;
-        var name = request is WriteRequest write ? ZooKeeperLabels.Of(write) : $"read {PathOf(request)}";
-        RecordFailure(FailureKind.Interrupted, $"has lost its connection, and does not know the outcome of “{name}”");
-        return reply;
-    }
-
-    /// <summary>
-    /// Recipes expect many errors, so only a result counts as a refusal. A recipe fails with null,
-    /// false or 0.
-    /// </summary>
-    protected override void InspectResult(Task script)
-    {
-        var error = script switch
-        {
-            Task<ZooKeeperReply> request => request.Result.Error,
-            Task<(ErrorCode Outcome, int)> addition => addition.Result.Outcome,
-            Task<string?> { Result: null } or Task<bool> { Result: false } or Task<long> { Result: 0 } =>
-                State == SessionState.Expired ? ErrorCode.SessionExpired : _lastError,
-            _ => ErrorCode.Ok,
-        };
-        if (error is ErrorCode.Ok or ErrorCode.ConnectionLoss) return;
-
-        var isRace = error is ErrorCode.NodeExists or ErrorCode.BadVersion;
-        RecordFailure(isRace ? FailureKind.Aborted : FailureKind.Refused, $"has failed with the error {error}");
-    }
-
-    private static void CheckPath(Request request)
-    {
-        var path = request is Sync sync ? sync.Path : PathOf(request);
-
-        // A sequential path may end in a slash, because a number follows.
-        var suffix = request is Create create && create.Flags.HasFlag(CreateFlags.Sequential) ? "0" : "";
-        if (!RequestProcessor.IsPath(path + suffix))
-            throw new ArgumentException($"“{path}” is not a path: give one such as /a/b.");
+        return pending.Reply.Task;
     }
 
     private void SendRequest(OpenRequest pending)
@@ -296,7 +213,6 @@ public sealed class ZooKeeperClient(
             _newestWatch = key;
         }
 
-        Observer?.OnReply(this, pending.Request, reply, pending.Watch);
         pending.Reply.TrySetResult(reply);
 
         // No server will ever fire the watch of a session that is over.
@@ -366,8 +282,7 @@ public sealed class ZooKeeperClient(
         Session = connected.Session;
         _password = connected.Password;
         State = SessionState.Connected;
-        RecordEvent($"at {Server}");
-        Observer?.OnConnected(this);
+        RecordEvent(new SessionResumed(Server));
 
         if (_watches.Count > 0)
         {
@@ -404,14 +319,13 @@ public sealed class ZooKeeperClient(
     private void EndSession()
     {
         State = SessionState.Expired;
-        RecordEvent("session over");
+        RecordEvent(new SessionEnded());
         _channel!.Close();
 
         List<OpenRequest> requests = [.. _sentRequests, .. _unsentRequests];
         _unsentRequests.Clear();
         Watch[] watches = [.. _watches.Values.SelectMany(watchesOfPath => watchesOfPath)];
         _watches.Clear();
-        Observer?.OnClientReset(this);
         _sentRequests.Clear();
 
         FailRequests(requests, ErrorCode.SessionExpired);

@@ -43,9 +43,6 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     /// </summary>
     public bool IsConsistent => LastApplied >= _consistentFromZxid;
 
-    /// <summary>Hears of each transaction that it applies; null if nobody watches.</summary>
-    internal IZooKeeperObserver? Observer { get; init; }
-
     /// <inheritdoc/>
     protected override ZooKeeperState State
     {
@@ -86,7 +83,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
         if (transaction is RequestTxn rawRequest) transaction = Tree.Prepare(rawRequest.Session, rawRequest.Request);
         if (ChecksAssertions && zxid > _consistentFromZxid) AssertMatchesTree(transaction);
         Tree.Apply(zxid, transaction);
-        Observer?.OnApplied(this, zxid, transaction);
+        Announce(new TransactionApplied(zxid, transaction));
         SendNotifications(transaction);
 
         var error = transaction is ErrorTxn failure ? failure.Error : ErrorCode.Ok;

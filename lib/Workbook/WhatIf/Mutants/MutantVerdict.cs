@@ -34,7 +34,7 @@ public enum Judgment
     /// <summary>Runs have reached the edit, and none has failed. That is no proof.</summary>
     NoCounterexample,
 
-    /// <summary>No run that has reached the edit could follow its script.</summary>
+    /// <summary>A checker could not decide, or no run with the edit could follow its script.</summary>
     Inconclusive,
 
     /// <summary>No run has reached the edit, so it is untested.</summary>
@@ -50,7 +50,7 @@ internal static class JudgmentExtensions
 }
 
 /// <summary>An error of the compiler.</summary>
-/// <param name="File">The file, under <c>lib/Workbook/Systems</c>.</param>
+/// <param name="File">The file in your fork, or else under <c>lib/Workbook/Systems</c>.</param>
 /// <param name="Line">The line in the edited text, from 1.</param>
 /// <param name="Message">The compiler's sentence.</param>
 public sealed record EditError(string File, int Line, string Message)
@@ -62,6 +62,7 @@ public sealed record EditError(string File, int Line, string Message)
 [TypeFormatterSource]
 public sealed class MutantVerdict : IDisplay
 {
+    private const int MaxNamedPlaces = 3;
     private const string UnprobedNote = "The edit is not inside one method, so it may never have run. ";
 
     internal MutantVerdict(Judgment kind) => Kind = kind;
@@ -94,6 +95,15 @@ public sealed class MutantVerdict : IDisplay
     /// </summary>
     public string? FalseAssertion { get; internal init; }
 
+    /// <summary>
+    /// The edited files that also record or judge the runs. With such an edit, a verdict may only
+    /// mean that a check has changed.
+    /// </summary>
+    public IReadOnlyList<string> ChangedChecks { get; internal init; } = [];
+
+    /// <summary>The changes that no run has come to, each as its file and line.</summary>
+    public IReadOnlyList<string> UnreachedChanges { get; internal init; } = [];
+
     /// <summary>The verdict in a few words: <c>No counterexample in 300 runs</c>.</summary>
     public string Headline => Kind switch
     {
@@ -106,7 +116,7 @@ public sealed class MutantVerdict : IDisplay
         Judgment.Inconclusive => "No verdict",
         Judgment.Crashes => "A machine stops with an error",
         Judgment.NoCounterexample => $"No counterexample in {FormatRuns(Runs)}",
-        _ => "No run reached your edit",
+        _ => IsUnchanged ? "Nothing has changed" : "No run reached your edit",
     };
 
     /// <summary>The sentences under the headline. They may need the counterexample.</summary>
@@ -116,9 +126,11 @@ public sealed class MutantVerdict : IDisplay
     {
         Judgment.DoesNotCompile => string.Join('\n', Errors),
         Judgment.NoCounterexample => DescribeCoverage(),
+        Judgment.NotReached when IsUnchanged => "Change the system's code, save it, and run this again.",
         Judgment.NotReached => $"The edited code never ran in {FormatRuns(Runs)}, so nothing has tested it.",
+        Judgment.Inconclusive when Doubt is not null => $"No run has failed, but a checker could not decide. {Doubt}",
         Judgment.Inconclusive => $"{FormatRuns(Reached)} reached the edit, but no scenario could follow its script.",
-        _ => Counterexample?.Message ?? FirstFailure!,
+        _ => Counterexample?.Reason ?? FirstFailure!,
     };
 
     /// <summary>Further lines about the search, each after a line break.</summary>
@@ -129,6 +141,15 @@ public sealed class MutantVerdict : IDisplay
             var notes = "";
             if (Kind == Judgment.Slower)
                 notes += $"\nWe found nothing unsafe or stuck in {FormatRuns(Runs)}, but that is no proof.";
+            if (Kind is Judgment.Stuck or Judgment.Crashes)
+                notes += $"\nWe found nothing unsafe in {FormatRuns(Runs)}, but whether the edit is safe is still open.";
+            if (Kind == Judgment.DoesNotCompile && IsOutdatedFork)
+                notes += "\nThe workbook has changed this system since you forked it, so your change may no longer fit.";
+            if (Kind is > Judgment.Unsafe and < Judgment.NotReached && UnreachedChanges.Count > 0)
+                notes += $"\nNo run reached your change in {string.Join(" or ", UnreachedChanges.Take(MaxNamedPlaces))}.";
+            if (ChangedChecks.Count > 0)
+                notes += $"\nYou have changed how runs are played or checked, in {Words.List(ChangedChecks)}. "
+                    + "The verdict depends on that change.";
             if (FalseAssertion is not null) notes += DescribeFalseAssertion(FalseAssertion);
             return notes;
         }
@@ -136,6 +157,14 @@ public sealed class MutantVerdict : IDisplay
 
     /// <inheritdoc cref="LoadedMutant.IsProbed"/>
     internal bool IsProbed { get; init; }
+
+    /// <summary>Whether the code is the library's, apart from layout and comments.</summary>
+    internal bool IsUnchanged { get; init; }
+
+    internal bool IsOutdatedFork { get; init; }
+
+    /// <summary>Why a checker could not decide a run that the original passes; or null.</summary>
+    internal string? Doubt { get; init; }
 
     /// <summary>The runs in which the edit spoiled the scenario's own script.</summary>
     internal int InconclusiveRuns { get; init; }
@@ -179,8 +208,8 @@ public sealed class MutantVerdict : IDisplay
     /// <summary>The verdict on one run, which is null if its script has given up.</summary>
     internal static Judgment KindOf(ScenarioRun? run) => run switch
     {
-        null or { Violation.IsInconclusive: true } or { Message: null, IsUndecided: true } => Judgment.Inconclusive,
-        { Message: null } => Judgment.NoCounterexample,
+        null or { Verdict: Verdict.Unknown } => Judgment.Inconclusive,
+        { Verdict: Verdict.Yes } => Judgment.NoCounterexample,
         { Violation: null, Run.Failure: not null } => Judgment.Crashes,
         { Violation.Kind: PropertyKind.Liveness } => Judgment.Stuck,
         { Violation.Kind: PropertyKind.Cost } => Judgment.Slower,

@@ -44,6 +44,9 @@ internal sealed class Probe(int? mutantNumber)
 
     public bool HasReachedEdit { get; private set; }
 
+    /// <summary>The numbers of the reader's changes that the run has come to.</summary>
+    public HashSet<int> ReachedPlaces { get; } = [];
+
     /// <summary>The sentence that says why the run was stopped; null if it was not.</summary>
     public string? StopReason { get; private set; }
 
@@ -68,13 +71,14 @@ internal sealed class Probe(int? mutantNumber)
     public static bool IsOn(int mutant)
     {
         var isOn = s_current?.MutantNumber == mutant;
-        if (isOn) MarkEditReached();
+        if (isOn) s_current!.HasReachedEdit = true;
         return isOn;
     }
 
-    /// <summary>Notes that the run has reached the edit.</summary>
-    public static bool MarkEditReached()
+    /// <summary>Notes that the run has reached one of the reader's changes.</summary>
+    public static bool MarkReached(int place)
     {
+        s_current?.ReachedPlaces.Add(place);
         s_current?.HasReachedEdit = true;
         return true;
     }

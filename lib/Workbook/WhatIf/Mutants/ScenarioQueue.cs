@@ -35,8 +35,11 @@ internal sealed class ScenarioQueue
         var ownScriptedCount = scenarios.Count(scenario => !scenario.IsHard && IsOwn(scenario));
         var hardPrice = (double)hardCount / Math.Max(1, ownScriptedCount);
 
-        // In a tie, a system's scripted scenarios go first, because their stories are the clearest.
-        var orderedScenarios = scenarios.OrderByDescending(IsOwn).ThenBy(scenario => scenario.IsHard);
+        // In a tie, the reader's scenarios go first. Then come the system's scripted ones, because
+        // their stories are the clearest.
+        var orderedScenarios = scenarios.OrderByDescending(scenario => scenario.IsReaders)
+            .ThenByDescending(IsOwn)
+            .ThenBy(scenario => scenario.IsHard);
         _accounts = [.. orderedScenarios.Select(scenario => new Account(scenario, PriceOf(scenario)))];
 
         double PriceOf(SystemScenario scenario)

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Workbook.Check;
+using Workbook.Mutation;
 using Workbook.Sim;
 
 namespace Workbook.Mutants;
@@ -16,6 +17,9 @@ internal sealed record SystemScenario(string Name, Type Owner, Func<Schedule, Sc
     /// Whether it is a stress test with random faults, such as <c>RaftScenarios.Hard</c>.
     /// </summary>
     public bool IsHard => Name.Contains(".Hard", StringComparison.Ordinal);
+
+    /// <summary>Whether the reader has written it, for a fork.</summary>
+    public bool IsReaders => Owner.Name == ForkFolder.OwnScenarios;
 
     /// <summary>
     /// Finds every public scenario that needs only a schedule. Rule tables supply the arguments for

@@ -485,7 +485,7 @@ public static partial class BlockstackScenarios
             new("bob", "read", user => workload.Read((BlockstackUser)user, workload.DrawFile())) { IsRead = true },
         ];
         var played = HardScenario.Play(cluster, new Swarm(Request: 4.Seconds(), Timeout: 1.Minutes()));
-        if (played.Message is not null || !isHonest || cluster.Run.IsTruncated) return played;
+        if (played.HasFinding || !isHonest || cluster.Run.IsTruncated) return played;
 
         // In the end, an honest provider must show a fresh version of every file.
         return cluster.Play(_ =>

@@ -45,8 +45,11 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
             CanShowViolation = record => record is { Kind: TraceKind.Delivered, Message: ServerHello },
         };
 
+        // A crash of the browser does not undo what its user has seen.
+        var isFooled = false;
+        Run.Observe<PageShown>((_, _) => isFooled = true);
         Run.Add("log", () => new TransparencyLog(attack));
-        Run.Add("browser", () => new Browser(rules));
+        Run.Add("browser", () => new Browser(rules) { IsFooled = isFooled });
         Run.Add("owner", () => new Owner(rules));
         Run.Add(TransparencyLog.Thief, () => new ThiefServer(attack));
         Run.Add("others", () => new OtherSites());
@@ -151,7 +154,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 
         if (Run[LogWatcher.Log].IsUp)
         {
-            if (result.Message is null)
+            if (!result.HasFinding)
                 result = result.WithViolation(FindBrokenPromise(Log.Entries.Concat(Log.PendingEntries)));
 
             var isForgeryReported = Run["owner"].Process is Owner { Complaint.IsLie: false };

@@ -162,7 +162,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         played = base.WithFinalChecks(played);
 
         // A run has a message only if it has already broken a property.
-        return played.Message is null ? played.WithViolation(_splitBrain) : played;
+        return played.OrViolation(() => _splitBrain);
     }
 
     private static Simulation CreateSimulation(Schedule? seed, NetworkOptions? network, bool inOrder)

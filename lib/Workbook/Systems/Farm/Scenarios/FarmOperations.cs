@@ -52,8 +52,7 @@ internal static class FarmOperations
 
         async Task<string> ReadAndWriteAtRandom(FarmTransaction transaction, Rng random)
         {
-            // The history has only a transaction's first read and last write of each object. So
-            // this method checks the later reads itself.
+            // The history does not judge an aborted transaction, so this checks its later reads, too.
             var expectedByKey = new Dictionary<string, long>();
             for (var remaining = random.Next(1, 4); remaining > 0; remaining--)
             {

@@ -7,7 +7,7 @@ namespace Workbook.Gfs;
 /// that opens the file later and reads all of it finds the record. It also checks that programs
 /// count each record once, and that a snapshot gets no later record. The model checks the rest.
 /// </summary>
-internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel model) : IGfsObserver
+internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel model)
 {
     public static readonly Property AtLeastOnce = new(
         "Record append",
@@ -68,7 +68,15 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
         return _acknowledgedByFile[file];
     }
 
-    public Action<Message> BeginAppend(string file, GfsRecord record)
+    /// <summary>Begins to watch the clients' calls.</summary>
+    public void Watch() => run
+        .Observe<RecordAppendCall>((_, call) => call.OnReturn += BeginAppend(call.File, call.Record))
+        .Observe<MutationCall>((_, call) => call.OnReturn += BeginMutation(call.File, call.Offset, call.Bytes))
+        .Observe<FirstReadCall>((_, call) => call.OnReturn += model.BeginRead(call.File, call.Offset, call.Length))
+        .Observe<ScanCall>((reader, call) => WatchScan(reader.Self, call))
+        .Observe<OrderCall>((_, call) => call.OnReturn += BeginOrder(call.Order));
+
+    private Action<Message> BeginAppend(string file, GfsRecord record)
     {
         _appendTimeById[record.Id] = run.Now;
         var acknowledged = AcknowledgedRecordsOf(file);
@@ -78,23 +86,25 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
         };
     }
 
-    public Action<IReadOnlyList<GfsRecord>> BeginRead(NodeId reader, string file)
+    private void WatchScan(NodeId reader, ScanCall scan)
     {
-        var acknowledged = AcknowledgedRecordsOf(file);
+        var acknowledged = AcknowledgedRecordsOf(scan.File);
         var acknowledgedCount = acknowledged.Count;
-        return records => CheckRecords(reader, file, acknowledged, acknowledgedCount, records);
+        scan.OnReturn += result =>
+        {
+            var records = result.Why is { Error: GfsError.NoSuchFile } ? [] : result.Records;
+            if (records is not null) CheckRecords(reader, scan.File, acknowledged, acknowledgedCount, records);
+        };
     }
 
-    public Action<Message> BeginMutation(string file, long? offset, byte[] bytes)
+    private Action<Message> BeginMutation(string file, long? offset, byte[] bytes)
     {
         _changedFiles.Add(file);
         if (offset is not null) _overwrittenFiles.Add(file);
         return model.BeginMutation(file, offset, bytes);
     }
 
-    public Action<Message> BeginRead(string file, long offset, int length) => model.BeginRead(file, offset, length);
-
-    public Action<Message> BeginOrder(FileOrder order)
+    private Action<Message> BeginOrder(FileOrder order)
     {
         var changedFile = (order as Snapshot)?.To ?? order.File;
         _changedFiles.Add(changedFile);

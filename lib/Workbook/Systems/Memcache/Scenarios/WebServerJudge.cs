@@ -4,35 +4,48 @@ namespace Workbook.Memcache;
 
 /// <summary>Checks that a web server reads its own writes. Each boot gets a new judge.</summary>
 /// <param name="server">The web server.</param>
-/// <param name="judgesOwnWrites">Whether its users must always see their own changes.</param>
-/// <param name="answers">All judges of a site add to this ledger.</param>
-internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, AnswerLedger answers) : IWebServerObserver
+internal sealed class WebServerJudge(NodeId server)
 {
+    /// <summary>A cache that must be told the same thing this often may be dead.</summary>
+    private const int AttemptsAtSilentCache = 3;
+
     private readonly Dictionary<string, Row> _ownWriteByKey = [];
+    private readonly Dictionary<long, int> _attemptsByCall = [];
+    private readonly Dictionary<string, int> _silencesByKey = [];
 
     /// <summary>The latest read that missed the server's own write.</summary>
     public StaleValue? MissedWrite { get; private set; }
 
-    public Action<Row> BeginRead(string key)
+    public void WatchRead(ReadCall read)
     {
         // Only a write that was over before the read began must show.
-        var ownWrite = _ownWriteByKey.GetValueOrDefault(key);
-        return row =>
+        var ownWrite = _ownWriteByKey.GetValueOrDefault(read.Key);
+        read.OnReturn += row =>
         {
-            answers.RecordRead(key, row);
-
             // An older row with the same value does no harm, because a user can't tell them apart.
-            if (row.Value == ownWrite?.Value) return;
-            if (judgesOwnWrites && row.Version < ownWrite?.Version)
-                MissedWrite = new(server, key, row, ownWrite);
+            if (row.Value != ownWrite?.Value && row.Version < ownWrite?.Version)
+                MissedWrite = new(server, read.Key, row, ownWrite);
         };
     }
 
-    public Action<Row> BeginWrite(string key, string value) => answers.BeginWrite(key, value);
-
-    public void OnWritten(string key, Row row)
+    /// <summary>A write need not show if the server has tried in vain to tell its cache.</summary>
+    public void WatchWrite(WriteCall write)
     {
-        var latestVersion = _ownWriteByKey.GetValueOrDefault(key)?.Version ?? 0;
-        if (row.Version > latestVersion) _ownWriteByKey[key] = row;
+        var silencesBefore = _silencesByKey.GetValueOrDefault(write.Key);
+        write.OnReturn += row =>
+        {
+            var hasCacheAnswered = _silencesByKey.GetValueOrDefault(write.Key) == silencesBefore;
+            var latestVersion = _ownWriteByKey.GetValueOrDefault(write.Key)?.Version ?? 0;
+            if (hasCacheAnswered && row.Version > latestVersion) _ownWriteByKey[write.Key] = row;
+        };
+    }
+
+    public void WatchMessage(Delivery sent)
+    {
+        var key = (sent.Message as Delete)?.Key ?? (sent.Message as SetMarker)?.Key;
+        if (key is null || sent.Kind != DeliveryKind.Request) return;
+        var attempts = _attemptsByCall.GetValueOrDefault(sent.CallNumber) + 1;
+        _attemptsByCall[sent.CallNumber] = attempts;
+        if (attempts == AttemptsAtSilentCache) _silencesByKey[key] = _silencesByKey.GetValueOrDefault(key) + 1;
     }
 }

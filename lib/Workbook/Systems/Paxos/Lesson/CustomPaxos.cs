@@ -100,7 +100,7 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
             if (RestartsAcceptors) RestartAfterEachMessage(run);
             run.RunFor(1.Seconds());
         });
-        var hasPassed = played.Message is null;
+        var hasPassed = played.Verdict == Verdict.Yes;
         if (hasPassed) played = played.WithViolation(observer.EarlyLearningViolation ?? CheckProgress());
         return played with { Frames = explanation.Frames };
 

@@ -126,7 +126,7 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     /// <inheritdoc/>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
-        if (played.Message is not null || _defersFinalChecks) return played;
+        if (played.HasFinding || _defersFinalChecks) return played;
         return played.WithViolation(
             Observer.EarlyLearningViolation ?? Observer.FindContradiction() ?? FindWrongAnswer());
     }

@@ -114,7 +114,7 @@ public static class PaxosScenarios
             IsInconclusive = script.HasSkippedStep,
         };
         var played = script.Verdict();
-        var isStuck = played.Message is null && script.Cluster.Chosen is null;
+        var isStuck = !played.HasFinding && script.Cluster.Chosen is null;
         return played.WithViolation(isStuck ? noProgress : null);
     }
 

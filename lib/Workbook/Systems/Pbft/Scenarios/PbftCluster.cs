@@ -70,14 +70,21 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         Monitor = new PbftMonitor(keyOf("witness"), options);
         run.View = PbftDiagrams.View;
         run.Always(() => Monitor.Violation);
+        run.Observe<Prepared>(Watch).Observe<Executed>(Watch).Observe<ReachedState>(Watch);
+        run.Observe<LeftView>(Watch).Observe<EnteredView>(Watch);
 
         foreach (var name in clients) AddClient(name, () => new PbftClient(group, keyOf(name), rules, options));
         foreach (var name in group.Replicas) run.Add(name, () => CreateReplica(name));
 
+        void Watch(Process replica, TraceEvent step)
+        {
+            if (!Liars.Contains(replica.Self)) Monitor.Observe(replica.Self, step);
+        }
+
         Process CreateReplica(NodeId name)
         {
             var key = keyOf(name);
-            if (!Liars.Contains(name)) return new PbftReplica(group, key, rules, options) { OnEvent = Monitor.Observe };
+            if (!Liars.Contains(name)) return new PbftReplica(group, key, rules, options);
             if (arePuppets) return new Puppet(key);
             return new RandomLiar(group, key, rules, options, run.Random.Fork("plot"));
         }

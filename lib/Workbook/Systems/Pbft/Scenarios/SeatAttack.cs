@@ -65,6 +65,6 @@ internal sealed class SeatAttack(Schedule schedule, PbftRules? rules, string lia
         });
 
         // If the rule was on and something broke all the same, the steps don't explain it.
-        return _isStoppedByRule && result.Message is not null ? result with { Frames = [] } : result;
+        return _isStoppedByRule && result.HasFinding ? result with { Frames = [] } : result;
     }
 }

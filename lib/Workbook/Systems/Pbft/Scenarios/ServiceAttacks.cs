@@ -226,7 +226,7 @@ public static class ServiceAttacks
             pbft.Do("c1", client => client.Put("x", "1")).RunFor(1.Milliseconds());
             pbft.Run.Eventually(Property.Answered, pbft.DescribeUnanswered, timeout);
         });
-        if (result.Message is null) return result;
+        if (!result.HasFinding) return result;
 
         var lastView = pbft.HonestReplicas.Max(replica => replica.View);
         var opening = DrawFrame(steps[0].At / 4, "c1 sends a request to r0, the primary of view 0.");

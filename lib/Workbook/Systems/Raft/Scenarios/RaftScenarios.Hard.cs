@@ -56,7 +56,7 @@ public static partial class RaftScenarios
             () => cluster.Safety.LeaderByTerm.Values.Intersect(cluster.Servers.Skip(size)).Any());
         ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback);
         var result = HardScenario.Play(cluster, HardSwarm);
-        var hasFailed = result.Message is not null;
+        var hasFailed = result.HasFinding;
         return hasFailed ? result : cluster.Play(Quiesce);
 
         void SubmitCommands(NodeId leader, int count)

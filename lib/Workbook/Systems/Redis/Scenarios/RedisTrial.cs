@@ -13,6 +13,9 @@ namespace Workbook.Redis;
 internal sealed class RedisTrial : Cluster<RedisTrial>
 {
     public const string LinkName = "link";
+    public const string AddOperation = "add an order";
+    public const string ReadOperation = "read the orders";
+    public const string NoAnswer = "no answer";
 
     public static readonly NodeId R1 = "r1";
     public static readonly NodeId R2 = "r2";
@@ -23,6 +26,7 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
 
     private readonly HistoryRecorder _history;
     private readonly List<RecordedFault> _faults = [];
+    private int _orderCount;
 
     /// <param name="schedule">The schedule of the run.</param>
     /// <param name="waitsForReplica">Lets r1 confirm an order only when r2 has it.</param>
@@ -34,6 +38,7 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
         Run.Add(R1, () => new RedisServer(isPrimary: true, R2, waitsForReplica));
         Run.Add(R2, () => new RedisServer(isPrimary: FailoverTime is not null, replica: null, waitsForReplica));
         foreach (var client in Clients) Run.Add(client, () => new RedisClient(_history));
+        Run.Operations = [.. Clients.SelectMany(ListOperations)];
         Run.AfterEach += RecordFaults;
     }
 
@@ -102,7 +107,18 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
 
     /// <summary>Reports a contradiction, unless the run already has a failure's message.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        played.Message is null ? played.WithViolation(FindContradiction()) : played;
+        played.OrViolation(FindContradiction);
+
+    private IEnumerable<ClientOperation> ListOperations(NodeId client) =>
+    [
+        new(client, AddOperation, async process =>
+            await ((RedisClient)process).Add(Primary, $"o{++_orderCount}") ? "done" : NoAnswer),
+        new(client, ReadOperation, async process =>
+            await ((RedisClient)process).Read(Primary) is { } orders ? string.Join(' ', orders) : NoAnswer)
+        {
+            IsRead = true,
+        },
+    ];
 
     private Violation? FindContradiction()
     {

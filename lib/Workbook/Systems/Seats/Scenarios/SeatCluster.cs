@@ -149,7 +149,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     /// <summary>Checks the sales, unless the run already has a failure's message.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        played.Message is null ? played.WithViolation(FindDoubleSale() ?? FindWrongBuyer()) : played;
+        played.OrViolation(() => FindDoubleSale() ?? FindWrongBuyer());
 
     private string DescribeCustomer(NodeId customer)
     {

@@ -9,7 +9,7 @@ internal sealed record MissedWrite(string Key, TimeSpan ReadAt, string? Writer);
 /// Checks from outside that the past does not change. Once a record was read as of some time, no
 /// write to it may get a timestamp up to that time.
 /// </summary>
-internal sealed class ServedVersions(Simulation run, long initialValue) : IVersionObserver
+internal sealed class ServedVersions(Simulation run, long initialValue)
 {
     private readonly Dictionary<string, List<ServedRead>> _readsByKey = [];
     private readonly HashSet<(string Key, TimestampedValue Value)> _storedVersions = [];
@@ -25,25 +25,15 @@ internal sealed class ServedVersions(Simulation run, long initialValue) : IVersi
     /// <summary>The read that went wrong, and the transaction that it missed.</summary>
     public MissedWrite? MissedWrite { get; private set; }
 
-    public void OnServed(string key, TimeSpan at, TimestampedValue value)
+    public ServedVersions Watch()
     {
-        if (!_readsByKey.ContainsKey(key)) _readsByKey[key] = [];
-        var reads = _readsByKey[key];
-        var highestAt = reads is [.., var last] && last.HighestAt > at ? last.HighestAt : at;
-        reads.Add(new(at, value.At, highestAt));
-    }
-
-    /// <summary>
-    /// Checks a new version against the earlier reads. Once a read has missed a write, the writes
-    /// to that record are noted in the trace, for the explanation.
-    /// </summary>
-    public void OnStored(NodeId replica, string key, TimestampedValue value)
-    {
-        _storedVersions.Add((key, value));
-        CheckEarlierReads(key, value);
-        if (MissedWrite?.Key != key) return;
-        run.Record(TraceKind.Note, replica, FormattableString.Invariant(
-            $"stores {value.Writer}'s {key} = {value.Number} at {FormatTime(value.At)}"));
+        run.Observe<VersionStored>((replica, stored) => OnStored(replica.Self, stored.Key, stored.Value));
+        run.Network.Sending += delivery =>
+        {
+            if (delivery.Message is not SnapshotReply(var values, var read)) return;
+            foreach (var (key, value) in read.Keys.Zip(values)) OnServed(key, read.At, value);
+        };
+        return this;
     }
 
     /// <summary>Compares a client's result with the versions that any replica has stored.</summary>
@@ -64,6 +54,27 @@ internal sealed class ServedVersions(Simulation run, long initialValue) : IVersi
     }
 
     private static string FormatTime(TimeSpan time) => TrueTime.Format(time);
+
+    private void OnServed(string key, TimeSpan at, TimestampedValue value)
+    {
+        if (!_readsByKey.ContainsKey(key)) _readsByKey[key] = [];
+        var reads = _readsByKey[key];
+        var highestAt = reads is [.., var last] && last.HighestAt > at ? last.HighestAt : at;
+        reads.Add(new(at, value.At, highestAt));
+    }
+
+    /// <summary>
+    /// Checks a new version against the earlier reads. Once a read has missed a write, the writes
+    /// to that record are noted in the trace, for the explanation.
+    /// </summary>
+    public void OnStored(NodeId replica, string key, TimestampedValue value)
+    {
+        _storedVersions.Add((key, value));
+        CheckEarlierReads(key, value);
+        if (MissedWrite?.Key != key) return;
+        run.Record(TraceKind.Note, replica, FormattableString.Invariant(
+            $"stores {value.Writer}'s {key} = {value.Number} at {FormatTime(value.At)}"));
+    }
 
     private void CheckEarlierReads(string key, TimestampedValue value)
     {

@@ -43,6 +43,25 @@ public static partial class SundrScenarios
         });
 
     /// <summary>
+    /// The server has C's key. It puts a write in B's name into the straw man's log, and covers it
+    /// with a line that C has properly signed. A must check every signature to notice that.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun CoveredForgery(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(SundrDesign.StrawMan, seed: schedule, rules: rules).Play(files =>
+        {
+            files.AttemptWrite("B", "net.c", "real").RunFor(10.Milliseconds());
+            var state = files.Server.StateFor("A");
+            var forgedLog = state.Log.Add(new("B", "B/net.c", "forged", Signature: "none"));
+            var cover = new LogEntry("C", "C/notes", Contents: null, Signature: "");
+            var signedText = forgedLog.Add(cover).Aggregate("", ((LogClient)files.User("C")).TextOf);
+            cover = cover with { Signature = files.Config.Keys.Sign("C", signedText) };
+            files.Show(state with { Log = forgedLog.Add(cover) }, "A")
+                .AddStep("The server forges a write of B, and C signs a line after it.")
+                .AddReadStep("A", "B/net.c");
+        });
+
+    /// <summary>
     /// The store forges a group's directory. A notices it only while it signs a write in the
     /// background, when its next operation is already waiting.
     /// </summary>

@@ -20,7 +20,7 @@ public static partial class ThreadScenarios
         var expectedRaces = new List<string>();
         var waitGroup = threads.WaitGroup();
         var result = threads.Play(ThreadProperties.ExactRaces, CheckRaces, RunMainThread);
-        var hasFailed = result.Message is not null;
+        var hasFailed = result.HasFinding;
         if (hasFailed || threads.IsOver || threads.Simulation.IsTruncated) return result;
         return result.WithViolation(new(Property.NoDeadlock, "The run ends before its main thread does."));
 

@@ -10,22 +10,19 @@ namespace Workbook.ZooKeeper;
 /// same zxid, and an ended session changes nothing. Each reply must fit the tree at its zxid, and
 /// the end of a session must delete exactly that session's znodes.
 /// </summary>
-public sealed class ZooKeeperChecker : IZooKeeperObserver
+public sealed class ZooKeeperChecker
 {
     private readonly Dictionary<long, ulong> _digestByZxid = [];
     private readonly ZnodeHistory _history = new();
     private readonly Dictionary<long, long> _lastXidBySession = [];
     private readonly HashSet<long> _endedSessions = [];
-    private readonly Dictionary<NodeId, ClientState> _clients = [];
+    private readonly Dictionary<Process, ClientState> _clients = [];
     private long _newestAnsweredZxid;
 
     private sealed record PendingWatch(Watch Watch, Request Read, long SinceZxid);
 
     private sealed class ClientState
     {
-        /// <summary>For each open xid, the newest write answered before it was sent.</summary>
-        public Dictionary<long, long> PrecedingZxidByXid { get; } = [];
-
         public List<PendingWatch> Watches { get; } = [];
 
         /// <summary>The client's next read must see at least this write.</summary>
@@ -70,7 +67,24 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     /// <summary>Whether some server has applied the end of the session.</summary>
     internal bool HasSessionEnded(long session) => _endedSessions.Contains(session);
 
-    void IZooKeeperObserver.OnApplied(ZooKeeperServer server, long zxid, Transaction transaction)
+    /// <summary>Begins to watch the servers and clients of a run.</summary>
+    internal void Watch(Simulation run) => run
+        .Observe<TransactionApplied>(
+            (server, applied) => OnApplied((ZooKeeperServer)server, applied.Zxid, applied.Transaction))
+        .Observe<RequestCall>((client, call) => OnRequest(run, (ZooKeeperClient)client, call))
+        .Observe<SessionResumed>((client, resumed) => OnConnected(StateOf(client), resumed.Server))
+        .Observe<SessionEnded>((client, _) => _clients.Remove(client))
+        .Observe<ExpiryHeard>((client, _) => OnExpired((ZooKeeperClient)client))
+        .Observe<NotificationHeard>((client, _) => LateEvents += StateOf(client).HasJustConnected ? 1 : 0);
+
+    /// <summary>Each boot and each session of a client begins with a new state.</summary>
+    private ClientState StateOf(Process client)
+    {
+        if (!_clients.ContainsKey(client)) _clients[client] = new ClientState();
+        return _clients[client];
+    }
+
+    private void OnApplied(ZooKeeperServer server, long zxid, Transaction transaction)
     {
         if (zxid > NewestZxid) RecordTransaction(server.Tree, zxid, transaction);
         if (!server.IsConsistent) return;
@@ -85,38 +99,42 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
             + $"and another server at {DescribeZnode(ZnodeAt(differingPath, zxid))}");
     }
 
-    void IZooKeeperObserver.OnClientReset(ZooKeeperClient client) => _clients[client.Self] = new ClientState();
-
-    void IZooKeeperObserver.OnConnected(ZooKeeperClient client)
+    private void OnConnected(ClientState state, NodeId server)
     {
-        var state = _clients[client.Self];
-        if (state.Server is { } previousServer && previousServer != client.Server) SessionMoveCount++;
-        state.Server = client.Server;
+        if (state.Server is { } previousServer && previousServer != server) SessionMoveCount++;
+        state.Server = server;
         state.HasJustConnected = true;
     }
 
-    void IZooKeeperObserver.OnExpired(ZooKeeperClient client)
+    private void OnExpired(ZooKeeperClient client)
     {
         if (!HasSessionEnded(client.Session))
             ReportViolation(ZooKeeperProperties.TrueExpiry,
                 $"{client.Server} tells {client.Self} that session {client.Session} is over, but it is not");
     }
 
-    void IZooKeeperObserver.OnRequest(ZooKeeperClient client, Request request) =>
-        _clients[client.Self].PrecedingZxidByXid[request.Xid] = _newestAnsweredZxid;
-
-    void IZooKeeperObserver.OnNotification(ZooKeeperClient client)
+    private void OnRequest(Simulation run, ZooKeeperClient client, RequestCall call)
     {
-        if (_clients[client.Self].HasJustConnected) LateEvents++;
+        var precedingZxid = _newestAnsweredZxid;
+        var eventCount = run.Events;
+        call.OnReturn += reply =>
+        {
+            if (reply is { Zxid: 0, Error: ErrorCode.ConnectionLoss or ErrorCode.SessionExpired }) return;
+
+            // A client that answers from a cache of its own may not know the zxid. Its answer is
+            // good if it was still right at the last write that the client must see.
+            var current = reply with { Zxid = Math.Max(reply.Zxid, StateOf(client).MinZxid) };
+            var isFromCache = run.Events == eventCount && call.Request is not (WriteRequest or Sync);
+            if (isFromCache && _history.IsCorrectReply(client.Session, call.Request, current)) reply = current;
+            CheckReply(client, call, reply, precedingZxid);
+        };
     }
 
-    void IZooKeeperObserver.OnReply(ZooKeeperClient client, Request request, ZooKeeperReply reply, Watch? watch)
+    /// <param name="precedingZxid">The newest write that was answered before the call began.</param>
+    private void CheckReply(ZooKeeperClient client, RequestCall call, ZooKeeperReply reply, long precedingZxid)
     {
-        var state = _clients[client.Self];
-        var wasOpen = state.PrecedingZxidByXid.Remove(request.Xid, out var precedingZxid);
-        var isFromServer = reply.Zxid != 0;
-        if (!wasOpen || !isFromServer) return;
-
+        var (request, watch) = call;
+        var state = StateOf(client);
         if (request is WriteRequest) CheckWrite(client, request, reply, precedingZxid);
         else if (request is not Sync) CheckRead(client, request, reply);
 
@@ -142,7 +160,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
                 $"{client.Self}'s write has number {reply.Zxid}, "
                 + $"and one that was answered before it began has {precedingZxid}");
 
-        var state = _clients[client.Self];
+        var state = StateOf(client);
         _newestAnsweredZxid = Math.Max(_newestAnsweredZxid, reply.Zxid);
         RaiseMinZxid(state, reply.Zxid, ZooKeeperProperties.OwnWrites);
 
@@ -156,7 +174,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
 
     private void CheckRead(ZooKeeperClient client, Request request, ZooKeeperReply reply)
     {
-        var state = _clients[client.Self];
+        var state = StateOf(client);
         if (reply.Zxid < state.MinZxid)
             ReportViolation(state.MinZxidReason,
                 $"{client.Self} must see write {state.MinZxid}, but its server has only reached write {reply.Zxid}");

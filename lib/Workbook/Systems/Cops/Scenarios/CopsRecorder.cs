@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Sim;
 
 namespace Workbook.Cops;
 
@@ -11,22 +12,17 @@ internal sealed class CopsRecorder
 {
     private readonly List<Step> _steps = [];
 
+    public CopsRecorder(Simulation run)
+    {
+        run.Observe<PutCall>((_, put) => AddPut(put));
+        run.Observe<GetCall>((_, get) => get.OnReturn += results => AddGet(get, results));
+    }
+
     /// <summary>An operation, with the version of each value. An unanswered put has null.</summary>
     private sealed record Step(CausalOperation Operation, Stamp?[] Versions);
 
-    /// <summary>Records a put, and returns the action that records its version.</summary>
-    public Action<Stamp> BeginPut(string session, string key, string value)
-    {
-        var step = new Step(new(session, IsPut: true, [(key, value)]), Versions: [null]);
-        _steps.Add(step);
-        return version => step.Versions[0] = version;
-    }
-
-    public void AddRead(string session, IReadOnlyList<string> keys, Stored[] results)
-    {
-        var values = keys.Zip(results, (key, stored) => (key, stored.Value));
-        _steps.Add(new(new(session, IsPut: false, [.. values]), [.. results.Select(stored => stored.Version)]));
-    }
+    /// <summary>Each key's highest version that a client was told of after its put.</summary>
+    public Dictionary<string, Stamp> AcknowledgedByKey { get; } = [];
 
     /// <summary>The history; null if a read may have seen either of two unanswered puts.</summary>
     public CausalHistory? ToHistory()
@@ -56,5 +52,23 @@ internal sealed class CopsRecorder
         }
 
         return new(operations);
+    }
+
+    private void AddPut(PutCall put)
+    {
+        var step = new Step(new(put.Session, IsPut: true, [(put.Key, put.Value)]), Versions: [null]);
+        _steps.Add(step);
+        put.OnReturn += version =>
+        {
+            step.Versions[0] = version;
+            var highestVersion = AcknowledgedByKey.GetValueOrDefault(put.Key, Stamp.None);
+            if (highestVersion.CompareTo(version) < 0) AcknowledgedByKey[put.Key] = version;
+        };
+    }
+
+    private void AddGet(GetCall get, Stored[] results)
+    {
+        var values = get.Keys.Zip(results, (key, stored) => (key, stored.Value));
+        _steps.Add(new(new(get.Session, IsPut: false, [.. values]), [.. results.Select(stored => stored.Version)]));
     }
 }

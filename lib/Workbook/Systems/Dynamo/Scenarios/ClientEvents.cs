@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Dynamo;
 
-/// <summary>Something that a client tells the checker, which watches from outside.</summary>
+/// <summary>Something that a program has asked of its client, or was told.</summary>
 internal abstract record ClientEvent;
 
 /// <summary>The change that a put makes to the cart.</summary>

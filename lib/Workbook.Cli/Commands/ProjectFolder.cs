@@ -1,0 +1,89 @@
+using Workbook.Cli.LabProject;
+using Workbook.Files;
+using Workbook.Kernel.Notebooks;
+
+namespace Workbook.Cli.Commands;
+
+/// <summary>
+/// A folder that a command fills with files. Each file appears whole, and a marker stays until all
+/// are there. So a command that was interrupted can simply be run again.
+/// </summary>
+/// <param name="kind">Names the command and its arguments, so that no other one goes on here.</param>
+internal sealed class ProjectFolder(string folder, string kind)
+{
+    /// <summary>A folder with only these entries counts as empty.</summary>
+    private static readonly string[] HarmlessEntries = [".git", ".DS_Store", "desktop.ini", "Thumbs.db"];
+
+    public bool IsUnfinished => File.Exists(Marker);
+
+    private string Marker => Path.Join(folder, $".unfinished-{kind}");
+
+    /// <summary>Runs a command, and turns what can go wrong with its folder into a sentence.</summary>
+    /// <returns>The exit code.</returns>
+    public static int RunCommand(string folder, Action command)
+    {
+        try
+        {
+            command();
+            return 0;
+        }
+        catch (CommandException error)
+        {
+            Console.Error.WriteLine(error.Message);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"{folder} can't be used ({error.Message.TrimEnd('.')}); name another folder.");
+        }
+
+        return ExitCodes.CannotRun;
+    }
+
+    /// <summary>Refuses a place where .NET could not build a project.</summary>
+    public void RequireBuildable(string suggestedName)
+    {
+        if (RepositoryRoot.FindOrNull(folder) is { } clone)
+        {
+            throw new CommandException($"{folder} is inside the workbook, whose build settings would break the "
+                + $"project; name a folder beside it, such as \"{Path.GetFullPath($"../{suggestedName}", clone)}\".");
+        }
+
+        if (Path.GetFullPath(folder).AsSpan().ContainsAny(';', '%'))
+            throw new CommandException("The folder's path has a ; or a %, which .NET misreads; name another folder.");
+    }
+
+    public void RequireEmpty()
+    {
+        var entries = Directory.Exists(folder) && !IsUnfinished ? Directory.GetFileSystemEntries(folder) : [];
+        if (entries.Select(Path.GetFileName).Except(HarmlessEntries).Any())
+            throw new CommandException($"{folder} has other files already; name a new or empty folder.");
+    }
+
+    /// <summary>Writes the files that are still missing. The reader may have edited the others.</summary>
+    public void Fill(IEnumerable<(string Path, string Text)> files)
+    {
+        Directory.CreateDirectory(folder);
+        File.WriteAllText(Marker, "");
+        foreach (var (path, text) in files.Where(file => !File.Exists(Path.Join(folder, file.Path)))) Write(path, text);
+        File.Delete(Marker);
+    }
+
+    /// <summary>Tells a project where this workbook's library is.</summary>
+    /// <returns>False if it knew that already.</returns>
+    public bool RenewLibraryPath()
+    {
+        var file = Path.Join(folder, ProjectTexts.LibraryPathFile);
+        if (File.Exists(file) && File.ReadAllText(file) == AppContext.BaseDirectory) return false;
+        Write(ProjectTexts.LibraryPathFile, AppContext.BaseDirectory);
+        return true;
+    }
+
+    private void Write(string path, string text)
+    {
+        var file = Path.Join(folder, path);
+        var draft = $"{Marker}.draft";
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        File.WriteAllText(draft, text);
+        BusyFiles.MoveFile(draft, file);
+    }
+}

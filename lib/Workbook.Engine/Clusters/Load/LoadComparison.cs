@@ -1,0 +1,73 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Clusters;
+
+/// <summary>Reports side by side: a table with a column for each, and a chart of their latencies.</summary>
+[TypeFormatterSource]
+public sealed class LoadComparison : IDisplay
+{
+    internal LoadComparison(IReadOnlyList<(string Name, LoadReport Report)> reports) => Reports = reports;
+
+    /// <summary>The reports, with their names.</summary>
+    public IReadOnlyList<(string Name, LoadReport Report)> Reports { get; }
+
+    /// <inheritdoc/>
+    public MimeBundle ToMimeBundle()
+    {
+        var table = Tabulate();
+        return DrawChart() is { } chart ? table with { Html = $"{table.Html}\n{chart.Html}" } : table;
+    }
+
+    /// <summary>The table as text.</summary>
+    public override string ToString() => Tabulate().Plain;
+
+    private static IEnumerable<(string Row, string Value)> ListFigures(LoadReport report)
+    {
+        yield return ("requests done per second", Words.Number(RoundRate(report.Rate)));
+        foreach (var (kind, _, median, p99) in report.Kinds)
+        {
+            yield return ($"{kind}: median", Words.RoundTime(median));
+            yield return ($"{kind}: 99 % within", Words.RoundTime(p99));
+        }
+
+        if (report.Costs is not { } costs) yield break;
+        yield return ("messages per request", Words.Number(Math.Round(costs.MessagesPerRequest, 1)));
+        yield return ("retries", Words.Number(costs.Retries));
+        yield return ("aborts", Words.Number(costs.Aborts));
+        yield return ("requests not done", $"{costs.Failures} of {report.Count + costs.Failures}");
+        if (costs.BusiestServer is not { } server) yield break;
+        yield return ("busiest server", server.Name);
+        yield return ("its share of the servers' messages", FormatShare(costs.BusiestShare));
+        if (report.UtilizationOf(server) is > 0 and var share) yield return ("its busy time", FormatShare(share));
+
+        static double RoundRate(double rate) => rate >= 100 ? Math.Round(rate) : rate;
+
+        static string FormatShare(double share) => $"{Math.Round(100 * share)} %";
+    }
+
+    /// <summary>The engine has no package for charts, so the course's library draws this one.</summary>
+    private MimeBundle? DrawChart()
+    {
+        if (Reports.All(named => named.Report.Count == 0)) return null;
+        var draw = Type.GetType($"Workbook.Notebooks.LatencyChart, {CodePlace.CourseLibrary}")?.GetMethod("Draw");
+        return draw?.CreateDelegate<Func<LoadComparison, MimeBundle>>()(this);
+    }
+
+    private MimeBundle Tabulate()
+    {
+        var figures = Reports.Select(named => ListFigures(named.Report).ToDictionary()).ToList();
+        List<(string, Func<string, object?>)> columns = [("", row => row)];
+        foreach (var ((name, _), valueByRow) in Reports.Zip(figures))
+            columns.Add((name, row => valueByRow.GetValueOrDefault(row, "–")));
+        var rows = figures.OrderByDescending(column => column.Count).SelectMany(column => column.Keys).Distinct();
+        var table = Table.Of("Under load", rows, [.. columns]).ToMimeBundle();
+
+        // One retry in ten requests is more than a lost message or an election explains.
+        var hasManyRetries = Reports.Any(named => named.Report.Retries * 10 > named.Report.Count);
+        return hasManyRetries
+            ? table.WithCaption("Many requests were sent again. If a client's timeout is shorter than the wait for an "
+                + "answer, these figures measure that timeout. A store's client has the option RetryAfter.")
+            : table;
+    }
+}

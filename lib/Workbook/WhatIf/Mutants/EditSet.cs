@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+using Workbook.Mutation;
+
+namespace Workbook.Mutants;
+
+/// <summary>The files that a reader has changed, in a cell or in a fork.</summary>
+/// <param name="System">The edited system. With edits in several, it is the first one's.</param>
+/// <param name="TextByFile">The whole text of each changed or new file.</param>
+/// <param name="Fork">The folder from which the files come; null for a cell's edits.</param>
+internal sealed partial record EditSet(string System, Dictionary<string, string> TextByFile, ForkFolder? Fork = null)
+{
+    private readonly Lazy<List<string>> _changedFiles = new(() => [.. TextByFile
+        .Where(file => !ForkFolder.IsOwnScenarios(file.Key))
+        .Where(file => !ChangedCode.IsSame(SystemSources.Read(file.Key) ?? "", file.Value))
+        .Select(file => file.Key)]);
+
+    /// <summary>Whether only layout, comments and the reader's own scenarios differ.</summary>
+    public bool IsUnchanged => _changedFiles.Value.Count == 0;
+
+    /// <summary>The changed files that hold checks, or that no longer tell an observer as much.</summary>
+    public IReadOnlyList<string> ChangedChecks => field ??= [.. _changedFiles.Value.Where(IsCheck).Select(Locate)];
+
+    /// <summary>The name under which the reader knows a file.</summary>
+    public string Locate(string file) => Fork?.Locate(file) ?? file;
+
+    /// <summary>Returns these edits, and one more.</summary>
+    /// <exception cref="ArgumentException">The old text does not name one place, or is the new text.</exception>
+    public EditSet Add(string file, string old, string @new)
+    {
+        file = file.Replace('\\', '/');
+        var text = TextByFile.GetValueOrDefault(file) ?? SystemSources.Read(file)
+            ?? throw new ArgumentException(DescribeMissingFile(file));
+        if (old.Length == 0) throw new ArgumentException("The old text is empty; copy the text that you change.");
+
+        old = old.ReplaceLineEndings("\n");
+        @new = @new.ReplaceLineEndings("\n");
+        if (old == @new) throw new ArgumentException("The new text is the same as the old one; change something.");
+        return text.Split(old) switch
+        {
+            [var before, var after] => new(System, new(TextByFile) { [file] = before + @new + after }, Fork),
+            [_] => throw new ArgumentException($"“{old}” is not in {file}; copy the old text exactly."),
+            var parts => throw new ArgumentException(
+                $"“{old}” occurs {parts.Length - 1} times in {file}; add some of the text around it."),
+        };
+    }
+
+    private static string DescribeMissingFile(string file)
+    {
+        var fileName = file.Split('/')[^1];
+        var similarPath = SystemSources.Paths
+            .FirstOrDefault(path => path.EndsWith($"/{fileName}", StringComparison.OrdinalIgnoreCase));
+        return similarPath is not null
+            ? $"There is no file {file}; write {similarPath}."
+            : $"There is no file {file}; name one under lib/Workbook/Systems, such as Raft/RaftLog.cs.";
+    }
+
+    [GeneratedRegex(@"\bObserve<(\w+)>")]
+    private static partial Regex ObservedEventPattern();
+
+    private bool IsCheck(string file)
+    {
+        if (SystemSources.Read(file) is not { } original) return false;
+        if (file.Contains("/Scenarios/", StringComparison.Ordinal)) return true;
+
+        var scenarios = $"{SystemSources.SystemOf(file)}/Scenarios/";
+        return SystemSources.Paths.Where(path => path.StartsWith(scenarios, StringComparison.Ordinal))
+            .SelectMany(path => ObservedEventPattern().Matches(SystemSources.Read(path)!))
+            .Select(observed => $@"(?<!//.*)\bnew {observed.Groups[1].Value}\(")
+            .Any(creation => Regex.Count(TextByFile[file], creation) < Regex.Count(original, creation));
+    }
+}

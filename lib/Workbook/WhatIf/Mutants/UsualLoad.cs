@@ -1,0 +1,26 @@
+namespace Workbook.Mutants;
+
+/// <summary>The code that measures a system, unless a fork brings its own.</summary>
+internal static class UsualLoad
+{
+    private static readonly Dictionary<string, string> OtherClusterBySystem = new()
+    {
+        ["CertificateTransparency"] = "TransparencyCluster",
+        ["ChainReplication"] = "ChainCluster",
+        ["Paxos"] = "MultiPaxosCluster",
+        // A store on top says more than a bare group.
+        ["Raft"] = "Workbook.KeyValue.KeyValueCluster",
+        ["Seats"] = "SeatCluster",
+        ["Spark"] = "Workbook.Spark.Cluster.SparkShell",
+        ["Transactions"] = "TransactionCluster",
+        ["VirtualMachineFt"] = "FtCluster",
+    };
+
+    /// <summary>An expression in the system's namespace.</summary>
+    public static string CodeFor(string system) => system switch
+    {
+        "Limits" or "Threads" => "\"This system has no clients. A fork can return another value from Cost.\"",
+        "Redis" => "new RedisTrial(1UL, waitsForReplica: true).Measure()",
+        _ => $"new {OtherClusterBySystem.GetValueOrDefault(system, $"{system}Cluster")}().Measure()",
+    };
+}
