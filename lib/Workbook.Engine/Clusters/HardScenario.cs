@@ -43,8 +43,11 @@ public static class HardScenario
     internal static ScenarioRun End(ICluster cluster) => RequireVerdict(RunRecovery(cluster));
 
     /// <summary>A run without a verdict must not count as a correct one.</summary>
-    private static ScenarioRun RequireVerdict(ScenarioRun result) =>
-        result with { Outcome = result.Outcome.RequireVerdict() };
+    private static ScenarioRun RequireVerdict(ScenarioRun result)
+    {
+        var outcome = result.Outcome.RequireVerdict();
+        return result with { Outcome = outcome, Property = result.Property ?? outcome.Violation?.Property.Name };
+    }
 
     private static ScenarioRun RunRecovery(ICluster cluster)
     {

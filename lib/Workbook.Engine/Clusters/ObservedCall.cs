@@ -1,10 +1,11 @@
 namespace Workbook.Clusters;
 
 /// <summary>
-/// Announces that a program has called its client. An observer that wants the result adds to
-/// <see cref="OnReturn"/>, which is never called if the client crashes first.
+/// A program's call of its client, which observers hear of before the protocol does. Derive a
+/// record with the call's arguments, and give it to <see cref="ScriptedProcess{TSelf}.RunObserved"/>.
 /// </summary>
-internal abstract record ObservedCall<TResult>
+public abstract record ObservedCall<TResult>
 {
+    /// <summary>An observer adds to this to get the result. A client that crashes has none.</summary>
     public Action<TResult>? OnReturn { get; set; }
 }

@@ -96,7 +96,7 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     private Simulation? LiveRun => LiveNode?.Simulation;
 
     /// <summary>Lets the protocol carry out a program's call, in sight of the observers.</summary>
-    private protected async Task<TResult> RunObserved<TResult>(ObservedCall<TResult> call, Func<Task<TResult>> protocol)
+    protected async Task<TResult> RunObserved<TResult>(ObservedCall<TResult> call, Func<Task<TResult>> protocol)
     {
         Announce(call);
         var result = await protocol();
@@ -124,7 +124,7 @@ public abstract class ScriptedProcess<TSelf> : Process where TSelf : ScriptedPro
     }
 
     /// <summary>A client calls this for the aborted attempts that it has repeated by itself.</summary>
-    private protected void CountAborts(int count) => LiveNode?.AbortCount += count;
+    protected void CountAborts(int count) => LiveNode?.AbortCount += count;
 
     /// <summary>
     /// Is called for a script that is one call, whose result nobody else sees. A client that can

@@ -2,7 +2,6 @@ using System.Net;
 using Plotly.NET.CSharp;
 using Workbook.Clusters;
 using Workbook.Draw;
-using GenericChart = Plotly.NET.GenericChart;
 
 namespace Workbook.Notebooks;
 
@@ -21,20 +20,26 @@ internal static class LatencyChart
             < 1000 => (TimeSpan.FromMilliseconds(1), "ms"),
             _ => (TimeSpan.FromSeconds(1), "s"),
         };
-        var chart = Chart.Combine(reports.Select(named => DrawLine(named.Name, named.Report.Latencies, unit)))
+        List<Plotly.NET.GenericChart> lines = [];
+        foreach (var (name, report) in reports)
+        {
+            var line = Chart.Line(ListPoints(report.Latencies, unit), Name: WebUtility.HtmlEncode(name));
+            lines.Add(line.WithTraceStyle(new { line = new { shape = "hv" } }));
+        }
+
+        var chart = Chart.Combine(lines)
             .WithTitle("How long a request takes")
             .WithAxisTitles($"latency ({unitName})", "requests done by then (%)")
             .WithLayoutStyle(new { xaxis = new { rangemode = "tozero" }, showlegend = reports.Count > 1 });
         return ForeignChart.Of(chart)!;
     }
 
-    private static GenericChart DrawLine(string name, List<TimeSpan> latencies, TimeSpan unit)
+    private static IEnumerable<(double X, double Y)> ListPoints(IReadOnlyList<TimeSpan> latencies, TimeSpan unit)
     {
         var pointCount = Math.Min(MaxPoints, latencies.Count);
-        var points = Enumerable.Range(1, pointCount)
+        return Enumerable.Range(1, pointCount)
             .Select(point => point * latencies.Count / pointCount)
             .Select(count => (X: latencies[count - 1] / unit, Y: Math.Round(100.0 * count / latencies.Count, 1)))
             .Prepend((latencies[0] / unit, 0));
-        return Chart.Line(points, Name: WebUtility.HtmlEncode(name)).WithTraceStyle(new { line = new { shape = "hv" } });
     }
 }

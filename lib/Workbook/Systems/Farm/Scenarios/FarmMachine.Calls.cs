@@ -25,8 +25,11 @@ public sealed partial class FarmMachine
         try
         {
             var attempts = new TransactionAttempts(History, Self);
-            var isCommitted = await RunTransaction(
-                transaction => attempts.RunCode(transaction.Name, transaction.Calls, () => code(transaction)));
+            var isCommitted = await RunTransaction(transaction =>
+            {
+                transaction.RecordsReplacedVersions = _isRuleOff;
+                return attempts.RunCode(transaction.Name, transaction.Calls, () => code(transaction));
+            });
             attempts.End(isCommitted);
             CountAborts(attempts.RepeatCount);
             if (isCommitted) RecordAnswer();
@@ -45,6 +48,12 @@ public sealed partial class FarmTransaction
     internal TransactionCalls Calls { get; } = new();
 
     /// <summary>
+    /// Whether a blind write counts as a read of the version that it replaces. That shows a missing
+    /// rule's harm sooner, but a reader's protocol need not work that way.
+    /// </summary>
+    internal bool RecordsReplacedVersions { get; set; }
+
+    /// <summary>
     /// Reads an object. If the transaction has already read or written the object, it gets that
     /// same value again.
     /// </summary>
@@ -58,7 +67,9 @@ public sealed partial class FarmTransaction
     /// <summary>Buffers a new value for an object, which the commit will install.</summary>
     public Task Write(string key, long value) => RunInTurn(key, async () =>
     {
+        var isBlind = !ReadSet.ContainsKey(key);
         await BufferWrite(key, value);
+        if (isBlind && RecordsReplacedVersions) Calls.RecordRead(key, ReadSet[key].Value, ReadSet[key].Writer);
         Calls.RecordWrite(key, value);
         return value;
     });

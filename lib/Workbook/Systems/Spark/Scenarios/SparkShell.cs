@@ -45,7 +45,8 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// <summary>The reports of the jobs so far, oldest first.</summary>
     public IReadOnlyList<JobReport> Jobs => _spark.Jobs;
 
-    private protected override bool AreClientsServers => true;
+    /// <inheritdoc/>
+    protected override bool AreClientsServers => true;
 
     /// <inheritdoc/>
     protected override string ProgressRequirement => SparkCluster.Requirement;
