@@ -29,7 +29,8 @@ internal sealed record ForkOrigin(int Version, string System, Dictionary<string,
     /// <param name="ownScenarios">The fork's own file, which may need further ones.</param>
     public static ForkOrigin Of(string system, string ownScenarios)
     {
-        var paths = SystemSources.FindNeededFiles([system], new() { [ForkFolder.OwnScenariosOf(system)] = ownScenarios })
+        Dictionary<string, string> ownFiles = new() { [ForkFolder.OwnScenariosOf(system)] = ownScenarios };
+        var paths = SystemSources.FindNeededFiles([system], ownFiles)
             .Intersect(SystemSources.Paths).Order(StringComparer.Ordinal);
         return new(CurrentVersion, system, paths.ToDictionary(path => path, path => SystemSources.Read(path)!));
     }

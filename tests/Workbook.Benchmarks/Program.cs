@@ -17,12 +17,14 @@ switch (args)
         return 0;
     case ["page"]:
         return PageBenchmark.Run();
+    case ["fork"]:
+        return ForkBenchmark.Run();
     case ["live"]:
         await LiveBenchmark.Run();
         return 0;
     case ["chain", .. var rest]:
         return ChainBenchmark.Run(rest);
     default:
-        Console.Error.WriteLine("Name a benchmark after `--`: table, page, scale, soak, explore, live or chain.");
+        Console.Error.WriteLine("Name a benchmark after `--`: table, page, fork, scale, soak, explore, live or chain.");
         return 2;
 }

@@ -37,7 +37,8 @@ public sealed class ForkTests : IDisposable
     [Fact]
     public void A_change_in_several_files_and_a_new_one_is_judged()
     {
-        _folder.Write("Hope.cs", "namespace Workbook.Mutated.Seats; static class Hope { public static bool Is() => true; }");
+        _folder.Write(
+            "Hope.cs", "namespace Workbook.Mutated.Seats; static class Hope { public static bool Is() => true; }");
         _folder.Write("obj/Generated.cs", "not C#");
         Edit("Seats/Customer.cs", "return await answer;", "return Hope.Is() ? Self : await answer;");
 
@@ -142,13 +143,40 @@ public sealed class ForkTests : IDisposable
             public static Workbook.Check.ScenarioRun Mine(Workbook.Sim.Schedule seed) =>
                 new SeatCluster(seed: seed).Play(shop => shop.Run.Judge("no field", (bool)Cost() ? null : "a field"));
             """);
-        Edit("Seats/Customer.cs", "public async Task<NodeId> Buy()", "public int Mine; public async Task<NodeId> Buy()");
+        Edit("Seats/Customer.cs", "public async Task<NodeId> Buy()",
+            "public int Mine; public async Task<NodeId> Buy()");
 
         var verdict = Read().Judge();
         var cost = Read().Measure();
 
         Assert.Equal((Judgment.Unsafe, "MyScenarios.Mine", 1), (verdict.Kind, verdict.Scenario, verdict.Runs));
         Assert.Equal([true, false], [cost.Original.Value, cost.Edited.Value]);
+    }
+
+    [Theory]
+    [InlineData("shop.Crash(\"S9\")", "MyScenarios.cs, line 2")]
+    [InlineData("shop.Run.Judge(\"mine\", \"it always breaks\")", "it always breaks")]
+    [InlineData("shop.Run.Sometimes(\"my rare case\", () => false)", "my rare case")]
+    public void A_scenario_of_the_readers_that_tests_nothing_allows_no_pass(string script, string words)
+    {
+        Edit("Seats/MyScenarios.cs", "/* mine */",
+            "public static Workbook.Check.ScenarioRun Mine(Workbook.Sim.Schedule seed)"
+            + $" => new SeatCluster(seed: seed).Play(shop => {script});");
+        Edit(Server, CountOnce, $"{{ {CountOnce} }}");
+
+        var verdict = Read().Judge(10);
+
+        Assert.Equal(Judgment.Inconclusive, verdict.Kind);
+        Assert.Contains(words, verdict.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_setter_that_calls_itself_is_stopped()
+    {
+        Edit("Seats/Customer.cs", "IsKeptWaiting { get; private set; }",
+            "IsKeptWaiting { get => false; set => IsKeptWaiting = value; }");
+
+        Assert.Equal(Judgment.Endless, Read().Judge(10).Kind);
     }
 
     private Mutant Read() => Mutant.From(_folder.Path);

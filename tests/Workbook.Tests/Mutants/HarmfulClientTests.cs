@@ -16,13 +16,16 @@ public sealed class HarmfulClientTests
         ["Aurora"] = () => CacheGets("Aurora/AuroraClient.cs"),
         ["Bitcoin"] = () => Mutant.Of("Bitcoin/Network/BitcoinWallet.cs", "depth >= Confirmations && ", ""),
         ["Blockstack"] = () => Cache(
-            "Blockstack/BlockstackUser.cs", "public async Task<Visit> Read(string name, string application, string file)",
+            "Blockstack/BlockstackUser.cs",
+            "public async Task<Visit> Read(string name, string application, string file)",
             key: "$\"{name} {application} {file}\"", "name, application, file"),
         ["CertificateTransparency"] = () => Mutant.Of(
-            "CertificateTransparency/Browser.cs", "// The signature is valid", "if (name != \"\") return hello.Certificate; //"),
+            "CertificateTransparency/Browser.cs", "// The signature is valid",
+            "if (name != \"\") return hello.Certificate; //"),
         ["ChainReplication"] = () => CacheGets("ChainReplication/ChainClient.cs"),
         ["Cops"] = () => Cache(
-            "Cops/CopsClient.cs", "private async Task<Stored[]> ReadKeys(IReadOnlyList<string> keys, bool isTransaction)",
+            "Cops/CopsClient.cs",
+            "private async Task<Stored[]> ReadKeys(IReadOnlyList<string> keys, bool isTransaction)",
             key: "string.Join(' ', keys)", "keys, isTransaction"),
         ["Craq"] = () => Mutant.Of("Craq/CraqClient.cs", "protected override NodeId PickServer(", $"""
             protected override async {Attempt} => request is Clusters.Get
@@ -44,14 +47,17 @@ public sealed class HarmfulClientTests
             "Gfs/GfsClient.cs", "private async Task<Message> ReadParts(string file, long offset, int length)",
             key: "$\"{file} {offset} {length}\"", "file, offset, length"),
         ["KeyValue"] = () => CacheGets("KeyValue/KeyValueClient.cs"),
-        ["Memcache"] = () => Cache("Memcache/WebServer.cs", "private async Task<Row> FetchRow(string key)", "key", "key"),
+        ["Memcache"] = () => Cache("Memcache/WebServer.cs", "private async Task<Row> FetchRow(string key)", "key",
+            "key"),
         ["Paxos"] = () => CacheGets("Paxos/MultiPaxosClient.cs"),
         ["Pbft"] = () => CacheGets("Pbft/PbftClient.cs"),
         ["Redis"] = () => Cache(
-            "Redis/RedisClient.cs", "private async Task<IReadOnlyList<string>?> FetchOrders(NodeId server)", "\"\"", "server"),
+            "Redis/RedisClient.cs", "private async Task<IReadOnlyList<string>?> FetchOrders(NodeId server)", "\"\"",
+            "server"),
         ["Rpc"] = () => Cache("Rpc/RpcClient.cs", $"protected override {Attempt}", GetKey, "request, atMost"),
         ["Seats"] = () => Mutant.Of(
-            "Seats/Customer.cs", "IsKeptWaiting = firstToFinish != answer;", "if (firstToFinish != answer) return Self;"),
+            "Seats/Customer.cs", "IsKeptWaiting = firstToFinish != answer;",
+            "if (firstToFinish != answer) return Self;"),
         ["ShardedKeyValue"] = () => CacheGets("ShardedKeyValue/ShardClient.cs"),
         ["Spanner"] = () => Cache(
             "Spanner/SpannerClient.cs",
@@ -67,7 +73,8 @@ public sealed class HarmfulClientTests
             "private async Task<StepResult> ExecuteStep(Transaction transaction, Step step)",
             key: "step.Verb == Verb.Get ? step.Key : null", "transaction, step"),
         ["VirtualMachineFt"] = () => Cache(
-            "VirtualMachineFt/FtClient.cs", "private Task<int> SendNewRequest(IReadOnlyList<int> data)", "\"\"", "data"),
+            "VirtualMachineFt/FtClient.cs", "private Task<int> SendNewRequest(IReadOnlyList<int> data)", "\"\"",
+            "data"),
         ["ZooKeeper"] = () => Cache(
             "ZooKeeper/ZooKeeperClient.cs", "private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch)",
             key: "request is GetData { Watch: false } read ? read.Path : null", "request, watch"),
@@ -89,12 +96,21 @@ public sealed class HarmfulClientTests
     [Fact]
     public void A_harmless_write_that_the_program_never_made_is_not_unsafe()
     {
-        const string writeBack = "foreach (var (key, read) in transaction.ReadSet) transaction.Writes.TryAdd(key, read.Value);";
-        var verdict = Mutant.Of("Farm/FarmMachine.Transactions.cs", "var name = transaction.Name;", $"var name = transaction.Name; {writeBack}")
+        const string writeBack =
+            "foreach (var (key, read) in transaction.ReadSet) transaction.Writes.TryAdd(key, read.Value);";
+        var verdict = Mutant.Of("Farm/FarmMachine.Transactions.cs", "var name = transaction.Name;",
+            $"var name = transaction.Name; {writeBack}")
             .Judge(40);
 
         Assert.Equal(Judgment.Inconclusive, verdict.Kind);
     }
+
+    [Fact]
+    public void A_wrong_version_beside_the_right_value_does_no_harm() => Assert.Equal(
+        Judgment.NoCounterexample,
+        Mutant.Of("Memcache/WebServer.cs", "    return hit.Row;\n                case",
+            "return hit.Row with { Version = 0 }; case")
+            .Judge(30).Kind);
 
     private static Mutant CacheGets(string file) =>
         Cache(file, $"protected override async {Attempt}", GetKey, "request, atMost");
@@ -103,7 +119,8 @@ public sealed class HarmfulClientTests
     private static Mutant Cache(string file, string head, string key, string arguments)
     {
         var typeStart = head.IndexOf("Task<", StringComparison.Ordinal);
-        var nameStart = head.LastIndexOf("> ", head.IndexOf('(', StringComparison.Ordinal), StringComparison.Ordinal) + 2;
+        var nameStart = head.LastIndexOf("> ", head.IndexOf('(', StringComparison.Ordinal),
+            StringComparison.Ordinal) + 2;
         var modifiers = head[..typeStart];
         var result = head[(typeStart + "Task<".Length)..(nameStart - 2)];
         var parameters = head[head.IndexOf('(', StringComparison.Ordinal)..];

@@ -12,9 +12,11 @@ public sealed class TextDiffTests
         for (var attempt = 0; attempt < 300; attempt++)
         {
             // A line that nobody changes stands after each line that somebody may change.
-            var lines = Enumerable.Range(0, 8).Select(number => (Number: number, Side: random.Next(3), Count: random.Next(3))).ToList();
+            var lines = Enumerable.Range(0, 8).Select(number => (Number: number, Side: random.Next(3),
+                Count: random.Next(3))).ToList();
             string Write(params int[] sides) => string.Concat(lines.Select(line =>
-                (sides.Contains(line.Side) ? string.Concat(Enumerable.Repeat($"new {line.Number}\n", line.Count)) : $"old {line.Number}\n")
+                (sides.Contains(line.Side) ? string.Concat(Enumerable.Repeat($"new {line.Number}\n", line.Count))
+                    : $"old {line.Number}\n")
                 + $"kept {line.Number}\n"));
 
             var merged = TextDiff.Merge(Write(), readers: Write(1), librarys: Write(2))!;
@@ -22,7 +24,8 @@ public sealed class TextDiffTests
             Assert.Equal(ListCode(Write(1, 2)), ListCode(merged));
         }
 
-        static IEnumerable<string> ListCode(string text) => text.Split('\n').Where(line => line is not ([] or ['#', ..]));
+        static IEnumerable<string> ListCode(string text) => text.Split('\n').Where(line => line is not ([] or ['#',
+            ..]));
     }
 
     [Fact]

@@ -19,6 +19,7 @@ internal sealed class LoadDriver : IDisposable
     private readonly Instant _start;
     private readonly long _sentBefore;
     private readonly int _abortsBefore;
+    private int _requests;
     private int _begunCount;
 
     /// <param name="clients">Each client's operations.</param>
@@ -30,6 +31,7 @@ internal sealed class LoadDriver : IDisposable
         _run = run;
         _clients = clients;
         _perMessage = perMessage;
+        areClientsServers |= run.Nodes.All(node => clients.Contains(node.Id));
         _servers = run.Nodes.Where(node => areClientsServers || !clients.Contains(node.Id))
             .ToDictionary(node => node.Id, node => new LoadServer(node.Id));
         if (!areClientsServers) _retriesByClient = clients.ToDictionary(client => client.Key, _ => new RetryCounter());
@@ -50,10 +52,11 @@ internal sealed class LoadDriver : IDisposable
 
     public void Start(int requests)
     {
+        _requests = requests;
         foreach (var (index, operations) in _clients.Index())
         {
             var loop = new ClientOperation(
-                operations.Key, "the load", client => Repeat(client, [.. operations], firstTurn: index, requests));
+                operations.Key, "the load", client => Repeat(client, [.. operations], firstTurn: index));
             _loops.Add(_run.Ask(loop));
         }
     }
@@ -62,7 +65,7 @@ internal sealed class LoadDriver : IDisposable
     {
         var busiest = _receivedByServer.Count == 0 ? default : _receivedByServer.MaxBy(server => server.Value);
         var costs = new LoadCosts(
-            Failures: EndedCount - _answers.Count,
+            Failures: _requests - _answers.Count,
             MessagesPerRequest: (double)(_run.Network.Sent - _sentBefore) / Math.Max(1, EndedCount),
             Retries: _retriesByClient.Values.Sum(retries => retries.Count),
             Aborts: CountAborts() - _abortsBefore,
@@ -82,11 +85,11 @@ internal sealed class LoadDriver : IDisposable
 
     private int CountAborts() => _clients.Sum(client => _run[client.Key].AbortCount);
 
-    private async Task<string> Repeat(Process client, ClientOperation[] operations, int firstTurn, int requests)
+    private async Task<string> Repeat(Process client, ClientOperation[] operations, int firstTurn)
     {
         var node = _run[client.Self];
         var instantCount = 0;
-        for (var turn = firstTurn; _begunCount < requests; turn++)
+        for (var turn = firstTurn; _begunCount < _requests; turn++)
         {
             _begunCount++;
             var operation = operations[turn % operations.Length];
@@ -101,7 +104,7 @@ internal sealed class LoadDriver : IDisposable
             HasTakenTime |= _run.Now > sentAt;
             if (!node.HasLastRequestFailed) _answers.Add(new(operation.Name, sentAt, _run.Now));
             instantCount = _run.Now > sentAt ? 0 : instantCount + 1;
-            if (instantCount >= operations.Length && _begunCount < requests) await client.OwnHost.Sleep(Rest);
+            if (instantCount >= operations.Length && _begunCount < _requests) await client.OwnHost.Sleep(Rest);
         }
 
         return "done";

@@ -20,6 +20,10 @@ internal sealed partial record EditSet(string System, Dictionary<string, string>
     /// <summary>The changed files that hold checks, or that no longer tell an observer as much.</summary>
     public IReadOnlyList<string> ChangedChecks => field ??= [.. _changedFiles.Value.Where(IsCheck).Select(Locate)];
 
+    /// <summary>The text of a fork's own scenarios; empty if there are none.</summary>
+    public string OwnScenarios => string.Concat(
+        TextByFile.Where(file => ForkFolder.IsOwnScenarios(file.Key)).Select(file => file.Value));
+
     /// <summary>The name under which the reader knows a file.</summary>
     public string Locate(string file) => Fork?.Locate(file) ?? file;
 
@@ -59,8 +63,9 @@ internal sealed partial record EditSet(string System, Dictionary<string, string>
 
     private bool IsCheck(string file)
     {
-        if (SystemSources.Read(file) is not { } original) return false;
         if (file.Contains("/Scenarios/", StringComparison.Ordinal)) return true;
+        if (SystemSources.Read(file) is not { } original)
+            return TextByFile[file].Contains(nameof(Check.ScenarioRun), StringComparison.Ordinal);
 
         var scenarios = $"{SystemSources.SystemOf(file)}/Scenarios/";
         return SystemSources.Paths.Where(path => path.StartsWith(scenarios, StringComparison.Ordinal))

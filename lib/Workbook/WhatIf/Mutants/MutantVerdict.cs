@@ -128,7 +128,7 @@ public sealed class MutantVerdict : IDisplay
         Judgment.NoCounterexample => DescribeCoverage(),
         Judgment.NotReached when IsUnchanged => "Change the system's code, save it, and run this again.",
         Judgment.NotReached => $"The edited code never ran in {FormatRuns(Runs)}, so nothing has tested it.",
-        Judgment.Inconclusive when Doubt is not null => $"No run has failed, but a checker could not decide. {Doubt}",
+        Judgment.Inconclusive when Doubt is not null => Doubt,
         Judgment.Inconclusive => $"{FormatRuns(Reached)} reached the edit, but no scenario could follow its script.",
         _ => Counterexample?.Reason ?? FirstFailure!,
     };
@@ -142,11 +142,12 @@ public sealed class MutantVerdict : IDisplay
             if (Kind == Judgment.Slower)
                 notes += $"\nWe found nothing unsafe or stuck in {FormatRuns(Runs)}, but that is no proof.";
             if (Kind is Judgment.Stuck or Judgment.Crashes)
-                notes += $"\nWe found nothing unsafe in {FormatRuns(Runs)}, but whether the edit is safe is still open.";
+                notes += $"\nWe found nothing unsafe in {FormatRuns(Runs)}, but the edit's safety is still open.";
             if (Kind == Judgment.DoesNotCompile && IsOutdatedFork)
-                notes += "\nThe workbook has changed this system since you forked it, so your change may no longer fit.";
-            if (Kind is > Judgment.Unsafe and < Judgment.NotReached && UnreachedChanges.Count > 0)
-                notes += $"\nNo run reached your change in {string.Join(" or ", UnreachedChanges.Take(MaxNamedPlaces))}.";
+                notes += "\nThe workbook has changed this system since you forked it, so your edit may no longer fit.";
+            var unreached = string.Join(" or ", UnreachedChanges.Take(MaxNamedPlaces));
+            if (Kind is > Judgment.Endless and < Judgment.NotReached && unreached.Length > 0)
+                notes += $"\nNo run reached your change in {unreached}.";
             if (ChangedChecks.Count > 0)
                 notes += $"\nYou have changed how runs are played or checked, in {Words.List(ChangedChecks)}. "
                     + "The verdict depends on that change.";
@@ -163,7 +164,7 @@ public sealed class MutantVerdict : IDisplay
 
     internal bool IsOutdatedFork { get; init; }
 
-    /// <summary>Why a checker could not decide a run that the original passes; or null.</summary>
+    /// <summary>Why there is no verdict, although the edit has broken no run; or null.</summary>
     internal string? Doubt { get; init; }
 
     /// <summary>The runs in which the edit spoiled the scenario's own script.</summary>

@@ -63,6 +63,9 @@ internal sealed class Probe(int? mutantNumber)
     /// <summary>The first false assertion. It is only noted, and the run goes on.</summary>
     public AssertionException? FalseAssertion { get; private set; }
 
+    /// <summary>The exception with which a scenario's own script has ended; null for none.</summary>
+    public Exception? ScriptError { get; set; }
+
     private int? MutantNumber => mutantNumber;
 
     private long AllocatedBytes => GC.GetAllocatedBytesForCurrentThread() - _bytesBefore;

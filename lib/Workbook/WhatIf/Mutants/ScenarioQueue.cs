@@ -17,10 +17,10 @@ internal sealed class ScenarioQueue
     private const double FalseAssertionFactor = 0.5;
 
     /// <summary>
-    /// A scenario gets no more turns after this many floods. A flood is a run that had to be
-    /// stopped because it sent too many messages, and it takes seconds.
+    /// A scenario gets no more turns after this many runs that had to be stopped, because each of
+    /// them takes seconds.
     /// </summary>
-    private const int MaxFloodsPerScenario = 2;
+    private const int MaxStopsPerScenario = 2;
 
     private readonly List<Account> _accounts;
 
@@ -54,10 +54,10 @@ internal sealed class ScenarioQueue
 
     /// <summary>The scenario whose turn it is; null if none is left.</summary>
     public Account? Next =>
-        _accounts.Where(account => account.FloodCount < MaxFloodsPerScenario).MinBy(account => account.TotalCost);
+        _accounts.Where(account => account.StopCount < MaxStopsPerScenario).MinBy(account => account.TotalCost);
 
-    /// <summary>The number of floods in all scenarios so far.</summary>
-    public int FloodCount => _accounts.Sum(account => account.FloodCount);
+    /// <summary>The runs that had to be stopped so far, for a flood of messages or an endless loop.</summary>
+    public int StopCount => _accounts.Sum(account => account.StopCount);
 
     /// <summary>A scenario, and its runs so far.</summary>
     internal sealed class Account(SystemScenario scenario, double price)
@@ -71,14 +71,14 @@ internal sealed class ScenarioQueue
 
         public double TotalCost { get; private set; }
 
-        public int FloodCount { get; private set; }
+        public int StopCount { get; private set; }
 
         /// <param name="probe">The probe that has watched the run.</param>
         /// <param name="eventCount">The run's length; null if it has not tested the edit.</param>
         public void Charge(Probe probe, long? eventCount)
         {
             NextSeed++;
-            if (probe.IsFlooded) FloodCount++;
+            if (probe.StopReason is not null) StopCount++;
             TotalCost += price * GetPriceFactor(probe, eventCount);
             if (eventCount is { } length) _seenLengths.Add(length);
         }

@@ -7,6 +7,17 @@ namespace Workbook.Ethereum;
 /// <summary>Scenarios that check the work of a single node, block by block.</summary>
 public static partial class EthereumScenarios
 {
+    /// <summary>A sender caps the miner's tip (EIP-1559), and must pay no more than that.</summary>
+    /// <inheritdoc cref="RepeatedPayment"/>
+    public static ScenarioRun CappedTip(Schedule schedule, EthereumRules? rules = null) =>
+        Play(new EthereumCluster(schedule, nodes: 1, rules), world =>
+        {
+            var payment = world.Alice.Sign(world.Bob.Address, data: [], pay: 1.Ethers());
+            var capped = payment with { Type = Transaction.DynamicFeeType, MaxTip = payment.MaxFee / 4 };
+            world.Send(capped.Sign(world.Alice.Key));
+            world.RunFor(1.Minutes());
+        });
+
     /// <summary>
     /// A node is offered every kind of false block, and blocks that reward uncles which deserve
     /// nothing. It must refuse them all, and accept the oldest and the youngest true uncle.

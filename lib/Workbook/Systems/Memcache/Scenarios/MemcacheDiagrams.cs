@@ -95,7 +95,7 @@ internal static class MemcacheDiagrams
         Wait => "wait",
         Fill fill => $"fill {fill.Key} = {fill.Row.Value}",
         Filled filled => filled.IsStored ? "ok" : "refused",
-        Replace replace => $"{replace.Key} = {replace.Row.Value}",
+        Replace replace => $"{replace.Key} = {StaleValue.Show(replace.Row)}",
         Delete delete => $"delete {delete.Key}",
         SetMarker mark => $"mark {mark.Key}",
         Query query => $"query {query.Key}",

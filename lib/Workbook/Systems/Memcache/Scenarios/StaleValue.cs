@@ -37,7 +37,10 @@ internal sealed record StaleValue(NodeId Holder, string Key, Row Old, Row New)
         return records;
     }
 
-    public override string ToString() => $"{Holder} has {Key} = {Old.Value}, but the database has {New.Value}";
+    public override string ToString() => $"{Holder} has {Key} = {Show(Old)}, but the database has {Show(New)}";
+
+    /// <summary>An empty value would leave a hole in its sentence.</summary>
+    public static string Show(Row row) => row.Value.Length == 0 ? "“”" : row.Value;
 
     /// <summary>
     /// The deletes of the key that were not done. Those that concern this cache or its region's

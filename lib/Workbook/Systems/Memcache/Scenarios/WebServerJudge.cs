@@ -4,7 +4,8 @@ namespace Workbook.Memcache;
 
 /// <summary>Checks that a web server reads its own writes. Each boot gets a new judge.</summary>
 /// <param name="server">The web server.</param>
-internal sealed class WebServerJudge(NodeId server)
+/// <param name="getLog">Returns the master database's changes, oldest first.</param>
+internal sealed class WebServerJudge(NodeId server, Func<IReadOnlyList<Change>> getLog)
 {
     /// <summary>A cache that must be told the same thing this often may be dead.</summary>
     private const int AttemptsAtSilentCache = 3;
@@ -22,8 +23,7 @@ internal sealed class WebServerJudge(NodeId server)
         var ownWrite = _ownWriteByKey.GetValueOrDefault(read.Key);
         read.OnReturn += row =>
         {
-            // An older row with the same value does no harm, because a user can't tell them apart.
-            if (row.Value != ownWrite?.Value && row.Version < ownWrite?.Version)
+            if (ownWrite is not null && !IsCurrent(read.Key, row.Value, ownWrite))
                 MissedWrite = new(server, read.Key, row, ownWrite);
         };
     }
@@ -48,4 +48,13 @@ internal sealed class WebServerJudge(NodeId server)
         _attemptsByCall[sent.CallNumber] = attempts;
         if (attempts == AttemptsAtSilentCache) _silencesByKey[key] = _silencesByKey.GetValueOrDefault(key) + 1;
     }
+
+    /// <summary>
+    /// Whether the key has had this value at or after the server's own write. A user sees only the
+    /// value, so the version that the protocol claims for it does not count.
+    /// </summary>
+    private bool IsCurrent(string key, string value, Row ownWrite) => value == ownWrite.Value
+        || getLog().Reverse().Where(change => change.Write.Key == key)
+            .TakeWhile(change => change.Row.Version >= ownWrite.Version)
+            .Any(change => change.Row.Value == value);
 }
