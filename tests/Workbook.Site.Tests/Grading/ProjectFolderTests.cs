@@ -1,5 +1,4 @@
 using Workbook.Site.Tests.Running;
-using Workbook.Tests.Conventions;
 using Xunit;
 
 namespace Workbook.Site.Tests.Grading;

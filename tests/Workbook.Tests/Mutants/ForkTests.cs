@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Workbook.Mutants;
 using Workbook.Mutation;
-using Workbook.Tests.Conventions;
 
 namespace Workbook.Tests.Mutants;
 
