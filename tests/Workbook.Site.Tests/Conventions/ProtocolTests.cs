@@ -44,8 +44,9 @@ public sealed class ProtocolTests
 
     private static CSharpCompilation Compile(string assemblyName, string folder)
     {
+        // ZooKeeper's recipes are programs, so they need the client's recorded calls.
         var sources = Sources(folder)
-            .Where(file => !file.Split('/', '\\').Intersect(["Scenarios", "Lesson"]).Any())
+            .Where(file => !file.Split('/', '\\').Intersect(["Scenarios", "Lesson", "Recipes.cs"]).Any())
             .Select(file => CSharpSyntaxTree.ParseText(File.ReadAllText(Path.Combine(Library, file)), path: file));
         var assemblies = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(file => Path.GetFileName(file) is var name

@@ -4,7 +4,7 @@ namespace Workbook.Clusters;
 
 /// <summary>
 /// Counts how often one client tries again within a request. A store's client says that itself. Any
-/// other has tried again if it repeats a call, or sends a message whose first copy has no answer.
+/// other has tried again if it repeats a call, or sends a message again whose answer it gave up on.
 /// </summary>
 internal sealed class RetryCounter
 {
@@ -38,7 +38,9 @@ internal sealed class RetryCounter
 
         // Copies that leave at the same moment are a broadcast, and count as one attempt.
         var repeatsCall = delivery.Kind == DeliveryKind.Request && !_calls.Add(delivery.CallNumber);
-        var repeatsMessage = _unansweredByMessage.GetValueOrDefault(delivery.Message)?.SentAt < now;
+        var earlier = _unansweredByMessage.GetValueOrDefault(delivery.Message);
+        var repeatsMessage = earlier?.SentAt < now
+            && delivery.From.Host?.FindCall(earlier.Call) is not { IsOver: false };
         _unansweredByMessage[delivery.Message] = new(now, delivery.CallNumber);
         if (!(repeatsCall || repeatsMessage) || _lastRetryAt == now) return;
         _lastRetryAt = now;

@@ -6,25 +6,17 @@ namespace Workbook.VirtualMachineFt;
 /// A client of the virtual machine. It finds the computer that serves by trying each in turn, or
 /// from the announcement of a backup that goes live.
 /// </summary>
-public sealed partial class FtClient : Process
+/// <param name="number">The number by which programs know the client, from 1.</param>
+/// <param name="servers">The computers, in the order in which it tries them.</param>
+/// <param name="options">The timeouts.</param>
+public sealed partial class FtClient(int number, IReadOnlyList<NodeId> servers, FtOptions options) : Process
 {
     private const int RequestsPerBoot = 1_000_000;
 
-    private readonly int _number;
-    private readonly IReadOnlyList<NodeId> _servers;
-    private readonly FtOptions _options;
-    private NodeId _server;
+    private NodeId _server = servers[0];
     private IReadOnlyList<int> _packet = [];
     private TaskCompletionSource<int> _answer = new();
     private TimerHandle? _retryTimer;
-
-    private FtClient(int number, IReadOnlyList<NodeId> servers, FtOptions options)
-    {
-        _number = number;
-        _servers = servers;
-        _options = options;
-        _server = servers[0];
-    }
 
     /// <summary>The number of requests since the client booted.</summary>
     public int Requests { get; private set; }
@@ -59,7 +51,7 @@ public sealed partial class FtClient : Process
         Requests++;
         var earlierBoots = (int)(Incarnation - 1);
         var requestNumber = (earlierBoots * RequestsPerBoot) + Requests;
-        _packet = [_number, requestNumber, .. data];
+        _packet = [number, requestNumber, .. data];
         return SendLastRequest();
     }
 
@@ -74,7 +66,7 @@ public sealed partial class FtClient : Process
     {
         Send(_server, new Packet(_packet));
         var askedServer = _server;
-        _retryTimer = After(_options.RetryAfter, () =>
+        _retryTimer = After(options.RetryAfter, () =>
         {
             // No answer came. Try the next computer, unless another has advertised itself
             // meanwhile.
@@ -85,7 +77,7 @@ public sealed partial class FtClient : Process
 
     private NodeId SuccessorOf(NodeId server)
     {
-        var index = _servers.ToList().IndexOf(server);
-        return _servers[(index + 1) % _servers.Count];
+        var index = servers.ToList().IndexOf(server);
+        return servers[(index + 1) % servers.Count];
     }
 }

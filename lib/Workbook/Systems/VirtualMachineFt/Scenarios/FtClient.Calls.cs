@@ -15,7 +15,7 @@ public sealed partial class FtClient
     private readonly HistoryRecorder _history = new();
     private Task<int> _lastCall = Task.FromResult(0);
 
-    /// <summary>Creates a client.</summary>
+    /// <summary>Creates a client whose calls go into a history.</summary>
     /// <param name="number">The number by which programs know the client, from 1.</param>
     /// <param name="servers">The computers, in the order in which it tries them.</param>
     /// <param name="history">The recorder for the client's requests and answers.</param>
