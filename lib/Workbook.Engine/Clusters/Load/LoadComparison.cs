@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Runtime.Loader;
 using Workbook.Draw;
 using Workbook.Sim;
 
@@ -46,11 +48,25 @@ public sealed class LoadComparison : IDisplay
         static string FormatShare(double share) => $"{Math.Round(100 * share)} %";
     }
 
+    /// <summary>Null in a program that has only the engine. A page keeps both in a context of their own.</summary>
+    private static Assembly? FindCourseLibrary()
+    {
+        try
+        {
+            var context = AssemblyLoadContext.GetLoadContext(typeof(LoadComparison).Assembly)!;
+            return context.LoadFromAssemblyName(new(CodePlace.CourseLibrary));
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The engine has no package for charts, so the course's library draws this one.</summary>
     private MimeBundle? DrawChart()
     {
         if (Reports.All(named => named.Report.Count == 0)) return null;
-        var draw = Type.GetType($"Workbook.Notebooks.LatencyChart, {CodePlace.CourseLibrary}")?.GetMethod("Draw");
+        var draw = FindCourseLibrary()?.GetType("Workbook.Notebooks.LatencyChart")?.GetMethod("Draw");
         return draw?.CreateDelegate<Func<LoadComparison, MimeBundle>>()(this);
     }
 

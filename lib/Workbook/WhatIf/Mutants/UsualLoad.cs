@@ -7,6 +7,7 @@ internal static class UsualLoad
     {
         ["CertificateTransparency"] = "TransparencyCluster",
         ["ChainReplication"] = "ChainCluster",
+        ["MapReduce"] = "Workbook.MapReduce.Cluster.MapReduceCluster",
         ["Paxos"] = "MultiPaxosCluster",
         // A store on top says more than a bare group.
         ["Raft"] = "Workbook.KeyValue.KeyValueCluster",
