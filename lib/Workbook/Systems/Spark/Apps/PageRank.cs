@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Workbook.Draw;
-using Workbook.Spark.Lineage;
+using Workbook.Spark.Apps.Edges;
 
 namespace Workbook.Spark.Apps;
 
@@ -14,6 +14,8 @@ namespace Workbook.Spark.Apps;
 /// </remarks>
 public static class PageRank
 {
+    internal const double Damping = 0.85;
+
     /// <summary>The ranks have settled when a round changes none by this fraction.</summary>
     private const double Tolerance = 1e-8;
 
@@ -26,7 +28,8 @@ public static class PageRank
     /// <remarks>
     /// The ranks stay in an array that all tasks read, which is much faster than the paper's join.
     /// If you pass rules or a simulated cluster, the join runs instead, because they exist to show
-    /// its costs. The ranks are the same, apart from rounding.
+    /// its costs. After a given number of rounds, the ranks are the same, apart from rounding. Without
+    /// one, the array may settle in fewer rounds.
     /// </remarks>
     /// <inheritdoc cref="Run{TPage}"/>
     public static Ranking<string> Run(
@@ -37,8 +40,7 @@ public static class PageRank
         spark ??= new SparkContext();
         if (rules is null && spark.IsLocal) return RunBroadcastProgram(links, iterations, spark);
 
-        var numberedLinks = new CollectionRdd<(int From, int To)>(spark, links.NumberedLinks, spark.Options.Partitions);
-        var ranking = Run(numberedLinks, iterations, rules);
+        var ranking = Run(spark.Parallelize(links.NumberedLinks), iterations, rules);
         var ranksByName = ranking.Result.Map(page => (links.Pages[page.Key], page.Value));
         return new(ranksByName, ranking.Iterations, $"{ranking.Description} {links.Description}");
     }
@@ -49,7 +51,7 @@ public static class PageRank
     {
         ArgumentNullException.ThrowIfNull(lines);
         var links = lines is Real.TextFileRdd text
-            ? EdgeReader.Read([.. text.Files], new EdgeOptions())
+            ? EdgeReader.Read(text.Files, new EdgeOptions())
             : EdgeList.Parse(lines.Collect());
         return Run(links, iterations, rules, lines.Context);
     }
@@ -105,7 +107,7 @@ public static class PageRank
     }
 
     /// <summary>A surfer follows a link 85% of the time, and else jumps to a random page.</summary>
-    internal static double ComputeRank(double receivedRank) => 0.15 + (0.85 * receivedRank);
+    internal static double ComputeRank(double receivedRank) => 0.15 + (Damping * receivedRank);
 
     private static void CheckIterations(int? iterations)
     {
@@ -194,7 +196,9 @@ public static class PageRank
         {
             maxChange = program.RunRound();
             costs.EndRound(round);
-            if (iterations is null && maxChange < Tolerance) break;
+            if (iterations is not null) continue;
+            if (maxChange < Tolerance) break;
+            if (round % BroadcastRanks.RoundsPerLeap == 0) program.Leap(maxChange);
         }
 
         var ranks = spark.Parallelize(links.Pages.Zip(program.Ranks)).Named("ranks");

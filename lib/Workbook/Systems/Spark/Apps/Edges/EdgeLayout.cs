@@ -1,0 +1,199 @@
+using System.Text.RegularExpressions;
+using Workbook.Data;
+using Workbook.Draw;
+
+namespace Workbook.Spark.Apps.Edges;
+
+/// <summary>The shape of an edge list, as its first lines show it. Every later row must fit it.</summary>
+internal sealed class EdgeLayout
+{
+    private const int SampleLines = 100;
+    private const int MaxTitleLines = 20;
+
+    /// <summary>Other formats for graphs, each with a line that gives it away.</summary>
+    private static readonly (string Name, string Signature)[] OtherFormats =
+    [
+        ("Matrix Market", "^%+MatrixMarket"),
+        ("Pajek", @"^\*(vertices|network|arcs|edges)\b"),
+        ("GML", @"^(graph|node)\s*\[|^node$"),
+        ("DOT", @"^(strict )?(di)?graph\b.*\{$|^digraph\b.*\{"),
+        ("DIMACS", @"^p (sp|edge|col|max) +\d+ +\d+$"),
+        ("XML or HTML", @"^<(\?xml|!doctype|html|graphml|gexf)"),
+        ("JSON", @"^[\[{]\s*([\[{""]|\d+,|$)"),
+        ("a pointer of Git LFS", "^version https://git-lfs"),
+    ];
+
+    private readonly EdgeOptions _options;
+
+    private EdgeLayout(EdgeFile file, EdgeOptions options, List<(int Line, string Text)> lines, char? separator)
+    {
+        (File, _options) = (file, options);
+        var header = options.Header == false ? null : FindHeaderWithEnds(lines, separator);
+        Titles = lines[..(header?.Index ?? 0)];
+        FirstLine = lines[Titles.Count].Line;
+        Separator = header?.Separator ?? separator ?? EdgeSeparators.Find(lines.Select(line => line.Text));
+
+        var rows = ReadSample(SampleLines);
+        FirstRow = rows.FirstOrDefault() ?? [];
+        var rowsBelow = rows.Skip(1);
+        HasHeader = options.Header ?? (header is not null || EdgeHeader.StandsAboveNumbers(FirstRow, rowsBelow));
+
+        var widths = (HasHeader ? rowsBelow : rows).CountBy(CountColumns);
+        var usualWidth = widths.DefaultIfEmpty().MaxBy(width => (width.Value, width.Key)).Key;
+        Width = Math.Max(2, Math.Max(usualWidth, HasHeader ? CountColumns(FirstRow) : 0));
+
+        // R writes no name above its column of row numbers, so its names don't match the columns.
+        Names = HasHeader && FirstRow.Length >= Width ? FirstRow : [];
+        var namedEnds = EdgeHeader.FindEnds(Names);
+        HasKnownEnds = options.Columns is not null || namedEnds.Count == 1 || Width == 2;
+        (From, To) = options.Columns is { } columns ? (columns.From - 1, columns.To - 1)
+            : namedEnds.Count > 0 ? namedEnds[0]
+            : Width == 2 ? (0, 1)
+            : SuggestEnds();
+    }
+
+    public EdgeFile File { get; }
+
+    /// <summary>The lines above the header.</summary>
+    public List<(int Line, string Text)> Titles { get; }
+
+    public char Separator { get; }
+
+    /// <summary>The line of <see cref="FirstRow"/>, from 1.</summary>
+    public int FirstLine { get; }
+
+    /// <summary>The header, or else the first link.</summary>
+    public string[] FirstRow { get; }
+
+    public bool HasHeader { get; }
+
+    /// <summary>The names of the columns. It is empty if they have none.</summary>
+    public string[] Names { get; }
+
+    /// <summary>The number of columns, without empty ones at the end.</summary>
+    public int Width { get; }
+
+    /// <summary>If false, <see cref="From"/> and <see cref="To"/> are only good for advice.</summary>
+    public bool HasKnownEnds { get; }
+
+    /// <summary>The column, from 0, of the page that has the link.</summary>
+    public int From { get; }
+
+    /// <summary>The column of the page that it links to.</summary>
+    public int To { get; }
+
+    /// <summary>The option that names <see cref="From"/> and <see cref="To"/>.</summary>
+    public string ColumnsOption => $"columns: ({From + 1}, {To + 1})";
+
+    /// <summary>The layout of a file, or null if it has no rows.</summary>
+    public static EdgeLayout? Find(EdgeFile file, EdgeOptions options)
+    {
+        var lines = file.Lines
+            .Select((bytes, index) => (Line: index + 1, Bytes: bytes))
+            .Where(line => line.Bytes.Span.ContainsAnyExcept(" \t,;\""u8))
+            .Where(line => line.Line == 1 || !EdgeRows.IsComment(Csv.Trim(line.Bytes).Span, options))
+            .Select(line => (line.Line, Text: EdgeRows.Unwrap(line.Bytes).Row))
+            .Take(SampleLines)
+            .ToList();
+        if (lines.Count == 0) return null;
+
+        // The first line is kept so far, because Matrix Market's signature is a comment.
+        var head = lines.Take(MaxTitleLines).Select(line => line.Text.Trim()).ToList();
+        var separator = options.Separator;
+        var excelLine = Regex.Match(lines[0].Text, "^\"?sep=(.)\"?[,;\\s]*$", RegexOptions.IgnoreCase);
+        if (excelLine.Success) separator ??= excelLine.Groups[1].Value[0];
+        if (excelLine.Success || EdgeRows.IsComment(ByteString.From(head[0]).Span, options)) lines.RemoveAt(0);
+
+        RefuseOtherFormats(file, head);
+        if (lines.Count == 0) return null;
+
+        var layout = new EdgeLayout(file, options, lines, separator);
+        return layout.FirstRow.Length > 0 ? layout : null;
+    }
+
+    /// <summary>Reads the file from <see cref="FirstRow"/> on.</summary>
+    public EdgeRows OpenRows(Action<int, string>? onComment = null) =>
+        new(File, Separator, _options, FirstLine) { OnComment = onComment };
+
+    /// <summary>Whether another file has the same columns.</summary>
+    public bool Matches(EdgeLayout other) =>
+        HasHeader == other.HasHeader && Width == other.Width && (From, To) == (other.From, other.To)
+        && Names.Take(Width).SequenceEqual(other.Names.Take(Width), StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Says which lines and columns are read, and which are not.</summary>
+    public string Describe()
+    {
+        var andBack = _options.Undirected == true ? ", and back" : "";
+        var description = $"The columns are separated by {EdgeSeparators.Describe(Separator)}, and the first row is a "
+            + $"{(HasHeader ? "header" : "link")}. Each link goes from {NameOf(From)} to {NameOf(To)}{andBack}.";
+        if (Titles.Count > 0) description += $" We leave out {Words.Count(Titles.Count, "line")} above the header.";
+
+        var ignoredColumns = Enumerable.Range(0, Width).Except([From, To]).Select(NameOf).ToList();
+        if (ignoredColumns.Count > 0)
+            description += $" Links have no weights, so we don't use {Words.List(ignoredColumns)}.";
+        return description;
+    }
+
+    public string NameOf(int column) =>
+        Names.ElementAtOrDefault(column) is { Length: > 0 } name ? $"'{name}'" : $"column {column + 1}";
+
+    private static void RefuseOtherFormats(EdgeFile file, List<string> lines)
+    {
+        foreach (var (name, signature) in OtherFormats)
+        {
+            if (!lines.Any(line => Regex.IsMatch(line, signature, RegexOptions.IgnoreCase))) continue;
+            throw new SparkException(
+                $"{file.Name} looks like {name}, which is not an edge list: {EdgeDoubts.FormatAdvice}.");
+        }
+    }
+
+    /// <summary>The first line that names the ends of a link, and the separator between them.</summary>
+    private static (int Index, char Separator)? FindHeaderWithEnds(
+        List<(int Line, string Text)> lines, char? givenSeparator)
+    {
+        foreach (var (index, (_, text)) in lines.Take(MaxTitleLines + 1).Index())
+        {
+            foreach (var separator in givenSeparator?.ToString() ?? EdgeSeparators.All)
+            {
+                if (EdgeSeparators.Split(text, separator) is not { Length: > 1 } row) continue;
+                var rowsBelow = lines.Skip(index + 1).Select(line => EdgeSeparators.Split(line.Text, separator) ?? row);
+                if (!EdgeHeader.NamesEnds(row, rowsBelow)) continue;
+
+                // A title such as "Flights from Oslo to Rome" has the words of a header, but not its place.
+                var below = rowsBelow.FirstOrDefault() ?? row;
+                var fits = separator == ' ' ? below.Length - row.Length is 0 or 1 : below.Length > 1;
+                if (fits) return (index, separator);
+            }
+        }
+
+        return null;
+    }
+
+    private static int CountColumns(string[] row) => Array.FindLastIndex(row, field => field.Length > 0) + 1;
+
+    private List<string[]> ReadSample(int count)
+    {
+        List<string[]> sample = [];
+        using var rows = OpenRows();
+        while (sample.Count < count && rows.MoveNext()) sample.Add([.. rows.Fields]);
+        return sample;
+    }
+
+    /// <summary>The two columns that have the largest part of their values in common.</summary>
+    private (int From, int To) SuggestEnds()
+    {
+        const int MaxColumns = 12;
+        const int MaxRows = 20_000;
+        var rows = ReadSample(MaxRows).Skip(HasHeader ? 1 : 0).ToList();
+        var columns = Enumerable.Range(0, Math.Min(Width, MaxColumns)).ToList();
+        var values = columns.ConvertAll(column =>
+            rows.Select(row => row.ElementAtOrDefault(column)).Where(value => value is { Length: > 0 }).ToHashSet());
+        return columns.SelectMany(from => columns.Skip(from + 1), (from, to) => (from, to)).MaxBy(pair =>
+        {
+            // The added values keep two flags, such as 0 and 1, from being the best match.
+            const double AddedValues = 10;
+            var common = values[pair.from].Count(values[pair.to].Contains);
+            return common / (values[pair.from].Count + values[pair.to].Count - common + AddedValues);
+        });
+    }
+}
