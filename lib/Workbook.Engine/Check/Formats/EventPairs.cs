@@ -150,7 +150,8 @@ internal sealed class EventPairs
     private static void CheckEndMatchesCall(RecordedEvent call, RecordedEvent end)
     {
         var mustRepeatKey = end.Key is not null || end.Type == EventType.Ok;
-        if (end.Function != call.Function || (mustRepeatKey && end.Key != call.Key))
+        var isSameFunction = end.Function.Equals(call.Function, StringComparison.OrdinalIgnoreCase);
+        if (!isSameFunction || (mustRepeatKey && end.Key != call.Key))
             throw new HistoryFormatException(end.Line,
                 $"process {Texts.Abbreviate(end.Process)} returns from {DescribeEvent(end)}, "
                     + $"but its open call, of line {call.Line}, is {DescribeEvent(call)}.");

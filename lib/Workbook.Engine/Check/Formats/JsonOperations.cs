@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
 
@@ -15,18 +16,22 @@ internal static class JsonOperations
     private static readonly string[] MemberNames =
         ["client", "function", "key", "expected", "argument", "result", "invoked", "returned", "outcome"];
 
+    private static readonly FrozenSet<string> KnownNames = MemberNames
+        .Concat(["process", "type", "f", "value", "time", "index", "error"])
+        .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+
     /// <summary>Whether the first object of the text is an operation, not an event.</summary>
     public static bool AreOperations(string text)
     {
         var members = new List<(string Name, Datum Value)>();
-        return new JsonObjectReader(text).TryReadObject(members) && members.Any(member => member.Name == "function");
+        return TryReadObject(new(text), members) && members.Any(member => member.Name == "function");
     }
 
     public static IEnumerable<RecordedEvent> ReadEvents(string text)
     {
         var json = new JsonObjectReader(text);
         var members = new List<(string Name, Datum Value)>();
-        while (json.TryReadObject(members))
+        while (TryReadObject(json, members))
         {
             var eventMembers = new EventMembers(json.Line);
             foreach (var (name, value) in members) eventMembers.Add(name, value, json.Line);
@@ -38,7 +43,7 @@ internal static class JsonOperations
     {
         var json = new JsonObjectReader(text);
         var members = new List<(string Name, Datum Value)>();
-        while (json.TryReadObject(members)) yield return (ParseOperation(members, json.Line), json.Line);
+        while (TryReadObject(json, members)) yield return (ParseOperation(members, json.Line), json.Line);
     }
 
     public static void Write(Utf8JsonWriter json, Operation operation)
@@ -59,6 +64,25 @@ internal static class JsonOperations
         {
             if (value is not null) json.WriteString(name, value);
         }
+    }
+
+    /// <summary>
+    /// Reads an object, and changes the format's own words to lowercase, because many serializers
+    /// capitalize them. The user's clients, keys and values stay as they are.
+    /// </summary>
+    private static bool TryReadObject(JsonObjectReader json, List<(string Name, Datum Value)> members)
+    {
+        if (!json.TryReadObject(members)) return false;
+
+        for (var index = 0; index < members.Count; index++)
+        {
+            var (writtenName, value) = members[index];
+            if (!KnownNames.TryGetValue(writtenName, out var name)) continue;
+            if (name is "type" or "outcome") value = value with { Text = value.Text.ToLowerInvariant() };
+            members[index] = (name, value);
+        }
+
+        return true;
     }
 
     private static Operation ParseOperation(List<(string Name, Datum Value)> members, int line)

@@ -171,7 +171,7 @@ internal static class TransactionEvents
         var name = item.Items[0];
         var key = item.Items[1];
         if (key.IsNil || name.Kind is not (DatumKind.Keyword or DatumKind.Quoted)) return false;
-        return ParseFunction(name.Text) is not null;
+        return ParseFunction(name.Text.ToLowerInvariant()) is not null;
     }
 
     private static TransactionOperation ParseOperation(Datum item, int line)
@@ -180,7 +180,7 @@ internal static class TransactionEvents
             throw new HistoryFormatException(line,
                 $"'{Texts.Abbreviate(item.ToText())}' is not an operation of a transaction; use [:r :x 1], "
                 + "[:w :x 2] and [:append :y 3].");
-        var function = ParseFunction(item.Items![0].Text)!.Value;
+        var function = ParseFunction(item.Items![0].Text.ToLowerInvariant())!.Value;
         var record = item.Items[1].ToText()!;
         var value = item.Items.Length > 2 ? item.Items[2] : Datum.Nil;
         var readsList = function == TransactionFunction.Read && value.Kind == DatumKind.List;
