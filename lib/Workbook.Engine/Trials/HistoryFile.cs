@@ -35,11 +35,21 @@ public static partial class HistoryFile
             var check = HistoryAnswer.PrepareCheck(ReadText(file), file, model, initially);
             var answer = check(new SearchLimits());
             if (answer.Refusal is { } refusal) throw new InvalidDataException($"{file}, {refusal}");
-            return answer with { Notes = RewriteOptionsForCSharp(answer.Notes) };
+            return answer with { Notes = OptionRegex().Replace(answer.Notes, FormatAdvice) };
         }
         catch (InvalidDataException error) when (OptionRegex().IsMatch(error.Message))
         {
-            throw new InvalidDataException(RewriteOptionsForCSharp(error.Message));
+            throw new InvalidDataException(OptionRegex().Replace(error.Message, FormatArgument));
+        }
+
+        // A cell may not show that this method takes an initial state, so we spell out the call.
+        string FormatAdvice(Match option)
+        {
+            var argument = FormatArgument(option);
+            if (option.Groups["name"].Value != nameof(initially)) return argument;
+
+            var modelArgument = model is null ? "" : $"model: {QuoteForCSharp(model)}, ";
+            return $"HistoryFile.Check({QuoteForCSharp(path)}, {modelArgument}{argument})";
         }
     }
 
@@ -96,17 +106,22 @@ public static partial class HistoryFile
     }
 
     /// <summary>Advice for the command, <c>--initially 0</c>, becomes advice for C#.</summary>
-    private static string RewriteOptionsForCSharp(string advice) => OptionRegex().Replace(advice, option =>
+    private static string FormatArgument(Match option)
     {
         var name = option.Groups["name"].Value;
         var shellValue = option.Groups["value"];
         if (!shellValue.Success) return name;
 
-        // Undo the shell's escape for a single quote, and then escape the value for C#.
+        // Undo the shell's escape for a single quote.
         var plainValue = shellValue.Value.Replace(@"'\''", "'");
-        var csharpValue = plainValue.Replace(@"\", @"\\").Replace("\"", "\\\"");
-        return $"{name}: \"{csharpValue}\"";
-    });
+        return $"{name}: {QuoteForCSharp(plainValue)}";
+    }
+
+    private static string QuoteForCSharp(string text)
+    {
+        var escapedText = text.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n").Replace("\r", @"\r");
+        return $"\"{escapedText}\"";
+    }
 
     /// <summary>
     /// Matches an option and its value, which may be quoted, bare or missing. The verb in
