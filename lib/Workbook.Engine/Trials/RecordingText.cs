@@ -48,7 +48,7 @@ internal static class RecordingText
         var calls = new List<(int Line, Operation Call)>();
         var faults = new List<RecordedFault>();
         DateOnly? date = null;
-        var lines = text.Split('\n', StringSplitOptions.TrimEntries);
+        var lines = HistoryTitle.Remove(text).Split('\n', StringSplitOptions.TrimEntries);
         foreach (var (index, line) in lines.Index())
         {
             if (IsBlankOrComment(line) || IsTransaction(line)) continue;

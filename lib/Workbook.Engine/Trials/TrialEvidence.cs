@@ -133,6 +133,11 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
         var reads = answeredCalls.FindAll(call => call.IsRead);
         var firstWriteTime = answeredCalls.Where(call => call.IsWrite).Min(call => (long?)call.To);
         var lastReadOfWrite = reads.OrderByDescending(read => read.From).FirstOrDefault(read => read.SeesWrite());
+
+        long[] callStarts = [.. calls.Select(call => call.From).Order()];
+        long[] callEnds = [.. calls.Select(call => call.To).Order()];
+        long[] answerTimes = [.. answeredCalls.Select(call => call.To).Order()];
+        long[] readStarts = [.. reads.Select(call => call.From).Order()];
         return new(calls.Count, answeredCalls.Count, reads.Count, [.. recording.Faults.Select(CollectFaultEvidence)])
         {
             HasWrite = firstWriteTime is not null,
@@ -144,16 +149,33 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
         {
             var from = fault.From.Ticks;
             var to = fault.To?.Ticks ?? Operation.Never;
+
+            // A call was under way if it began by the fault's end, unless it ended before the fault.
             return new(
                 fault,
-                Calls: calls.Count(call => call.From <= to && call.To >= from),
-                Answers: answeredCalls.Count(call => call.To >= from && call.To <= to),
-                Reads: reads.Count(call => call.From >= from))
+                Calls: Math.Max(0, CountUpTo(callStarts, to) - CountUpTo(callEnds, from - 1)),
+                Answers: Math.Max(0, CountUpTo(answerTimes, to) - CountUpTo(answerTimes, from - 1)),
+                Reads: reads.Count - CountUpTo(readStarts, from - 1))
             {
                 FollowsWrite = firstWriteTime <= to,
                 SeesWrite = lastReadOfWrite?.From >= from,
             };
         }
+    }
+
+    /// <summary>The number of times that are at most the limit, found by binary search.</summary>
+    private static int CountUpTo(long[] sortedTimes, long limit)
+    {
+        var low = 0;
+        var high = sortedTimes.Length;
+        while (low < high)
+        {
+            var middle = low + (high - low) / 2;
+            if (sortedTimes[middle] <= limit) low = middle + 1;
+            else high = middle;
+        }
+
+        return low;
     }
 
     private sealed record CallSummary(

@@ -1,3 +1,6 @@
+using System.Globalization;
+using Workbook.Draw;
+
 namespace Workbook.Check;
 
 /// <summary>
@@ -32,11 +35,18 @@ internal sealed class CausalCheck
     // Each step's vector clock: the number of steps of each session that come before it.
     private readonly int[][] _vectorClocks;
 
+    private readonly SearchLimits _limits;
+    private readonly SearchClock _searchClock;
+    private long _stepsTaken;
+    private long _bytesOfClocks;
+
     /// <summary>A read of one key, with the put that it saw.</summary>
     private readonly record struct KeyRead(int Read, string Key, int Put);
 
-    public CausalCheck(IReadOnlyList<CausalOperation> steps)
+    public CausalCheck(IReadOnlyList<CausalOperation> steps, SearchLimits limits)
     {
+        _limits = limits;
+        _searchClock = new(limits.Time);
         _steps = steps;
         _sessionOfStep = new int[steps.Count];
         _indexInSession = new int[steps.Count];
@@ -59,6 +69,18 @@ internal sealed class CausalCheck
     }
 
     public Causality Run()
+    {
+        try
+        {
+            return FindAnomaly();
+        }
+        catch (LimitReachedException limit)
+        {
+            return new(reason: $"The check {limit.Message} and had not decided.");
+        }
+    }
+
+    private Causality FindAnomaly()
     {
         if (FindThinAirRead() is { } thinAirRead) return thinAirRead;
 
@@ -170,12 +192,30 @@ internal sealed class CausalCheck
 
     private bool IsSameSession(int first, int second) => _sessionOfStep[first] == _sessionOfStep[second];
 
-    private int[] ClockOf(int step) => _vectorClocks[step] ??= new int[_sessions.Count];
+    private int[] ClockOf(int step) => _vectorClocks[step] ??= CreateClock();
+
+    private int[] CreateClock()
+    {
+        _bytesOfClocks += (long)sizeof(int) * _sessions.Count;
+        if (_bytesOfClocks > _limits.Memory) throw new LimitReachedException("filled its memory");
+        return new int[_sessions.Count];
+    }
+
+    /// <summary>Counts one pass over all sessions, and ends the check at a limit.</summary>
+    private void CountWork()
+    {
+        if (_searchClock.HasEnded()) throw new LimitReachedException($"took all of its {Words.Time(_limits.Time)}");
+
+        _stepsTaken++;
+        if (_stepsTaken <= _limits.Steps) return;
+        var steps = _limits.Steps.ToString("N0", CultureInfo.InvariantCulture);
+        throw new LimitReachedException($"took all of its {steps} steps");
+    }
 
     /// <summary>Adds a step and its past to the vector clock of its successor.</summary>
     private void MergeClock(int step, int successor)
     {
-        LongWork.ThrowIfInterrupted();
+        CountWork();
         var source = ClockOf(step);
         var target = ClockOf(successor);
         for (var session = 0; session < target.Length; session++)
@@ -191,7 +231,7 @@ internal sealed class CausalCheck
     /// </summary>
     private IEnumerable<int> FindLastPuts(int step, string key)
     {
-        LongWork.ThrowIfInterrupted();
+        CountWork();
         for (var session = 0; session < _sessions.Count; session++)
         {
             if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var putIndexes)) continue;
@@ -241,9 +281,11 @@ internal sealed class CausalCheck
         }
 
         var walk = new List<int>();
+        var isOnWalk = new bool[_steps.Count];
         var current = Array.FindIndex(inDegree, degree => degree > 0);
-        while (!walk.Contains(current))
+        while (!isOnWalk[current])
         {
+            isOnWalk[current] = true;
             walk.Add(current);
             current = predecessorOf[current];
         }
@@ -318,4 +360,6 @@ internal sealed class CausalCheck
         path.Reverse();
         return path;
     }
+
+    private sealed class LimitReachedException(string limit) : Exception(limit);
 }

@@ -63,8 +63,9 @@ public sealed partial class CausalHistory : IDisplay
     /// which.</exception>
     public static CausalHistory Parse(string text)
     {
+        const StringSplitOptions options = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
         var operations = new List<CausalOperation>();
-        foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        foreach (var line in RemoveTitle(text).Split('\n', options))
         {
             var colon = Texts.IndexOfAny(line, ":");
             if (colon < 1) throw new FormatException($"“{line}” names no session: write “c1: Wx1 Ry-”.");
@@ -78,25 +79,29 @@ public sealed partial class CausalHistory : IDisplay
     /// <summary>
     /// Checks that no session saw an effect without its cause, and that all sessions saw the
     /// changes to each key in the same order (causal+). The result names and explains the first
-    /// anomaly.
+    /// anomaly. The verdict is <em>unknown</em> if the check reaches a limit.
     /// </summary>
-    public Causality IsCausal() =>
-        Operations.Count == 0 ? new(reason: HistoryGaps.NoAnswer) : new CausalCheck(Operations).Run();
+    /// <param name="limits">The check's limits; 30 seconds and 2 GB by default.</param>
+    public Causality IsCausal(SearchLimits? limits = null) =>
+        Operations.Count == 0 ? new(reason: HistoryGaps.NoAnswer) : new CausalCheck(Operations, limits ?? new()).Run();
 
     /// <summary>
     /// The fewest steps with the same anomaly, to show to others; all of them when there is none.
     /// </summary>
-    public CausalHistory Shrink()
+    /// <param name="limits">When the time is over, the result is the smallest part so far.</param>
+    public CausalHistory Shrink(SearchLimits? limits = null)
     {
+        limits ??= new();
+        var clock = new SearchClock(limits.Time);
         var steps = Operations.ToList();
-        var original = IsCausal();
+        var original = IsCausal(limits);
         if (original.Verdict == Verdict.No)
-            DeltaDebugging.Minimize(steps, HasSameAnomalyWithout, shouldStop: () => false);
+            DeltaDebugging.Minimize(steps, HasSameAnomalyWithout, clock.HasEnded);
         return new CausalHistory(steps);
 
         bool HasSameAnomalyWithout(IReadOnlyList<CausalOperation> group)
         {
-            var verdict = new CausalHistory(steps.Except(group)).IsCausal();
+            var verdict = new CausalHistory(steps.Except(group)).IsCausal(limits with { Time = clock.Remaining });
             return verdict.Anomaly == original.Anomaly && verdict.Guarantee == original.Guarantee;
         }
     }
@@ -110,6 +115,26 @@ public sealed partial class CausalHistory : IDisplay
 
     /// <summary>Whether a text begins as sessions do, and not as a drawing or a log.</summary>
     internal static bool CanParse(string text) => SessionLinePattern().IsMatch(text);
+
+    /// <summary>Whether a line has a session's name, and then a well-formed step.</summary>
+    internal static bool IsSessionLine(string line)
+    {
+        var colon = Texts.IndexOfAny(line, ":");
+        if (colon < 1 || Texts.Split(line.AsSpan(colon + 1), " \t") is not [var step, ..]) return false;
+        return (TryParseShortStep(session: "", step) ?? TryParseCall(session: "", step)) is not null;
+    }
+
+    private static string RemoveTitle(string text)
+    {
+        try
+        {
+            return HistoryTitle.Remove(text);
+        }
+        catch (HistoryFormatException error)
+        {
+            throw new FormatException(error.Message, error);
+        }
+    }
 
     /// <summary>
     /// Matches a session's name and the start of a step, as in <c>c1: Wx</c> or <c>c1: put(</c>.

@@ -28,7 +28,7 @@ public sealed record Causality : IDisplay
         Guarantee = guarantee;
     }
 
-    /// <summary>Yes or no; unknown for an empty history.</summary>
+    /// <summary>Yes or no; unknown for an empty history, or if the check reached a limit.</summary>
     public Verdict Verdict
     {
         get

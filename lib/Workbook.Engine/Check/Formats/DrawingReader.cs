@@ -5,14 +5,12 @@ namespace Workbook.Check;
 
 /// <summary>
 /// Reads histories drawn with bars, as on a whiteboard: <c>|-Wx1-|</c> is an operation
-/// from its call to its return, and columns are time. A row may have a label (<c>C1:</c>), whose
-/// columns count too. A bar without an end never returned. Operations with ends in the same column
-/// overlap, unless they are in the same row.
+/// from its call to its return, and the screen's columns are time. A row may have a label
+/// (<c>C1:</c>), whose columns count too. A bar without an end never returned. Operations with ends
+/// in the same column overlap, unless they are in the same row.
 /// </summary>
 internal static class DrawingReader
 {
-    private const int TabStop = 8;
-
     /// <summary>Whether there is a bar anywhere, or a piece of one.</summary>
     public static bool HasBars(ReadOnlySpan<char> text)
     {
@@ -36,7 +34,7 @@ internal static class DrawingReader
     /// <summary>The rows with some of their bars, in the same columns as before.</summary>
     public static string CopyExcerpt(string text, Func<int, bool> isKept)
     {
-        var lines = Texts.SplitLines(text).Select(line => NormalizeBars(ExpandTabs(line.Line.Span)).TrimEnd()).ToList();
+        var lines = Texts.SplitLines(text).Select(line => NormalizeRow(line.Line.Span)).ToList();
 
         // Only an append such as Ax tells the parser that Rxy reads the letters xy. So if the
         // drawing has such appends, the excerpt keeps at least one.
@@ -52,23 +50,29 @@ internal static class DrawingReader
     /// <summary>Copies a row's label and the bars of some operations. The rest is blank.</summary>
     private static string CopyBars(string row, IEnumerable<Operation> operations)
     {
-        var copy = new char[row.Length];
-        Array.Fill(copy, ' ');
-        var label = row.AsSpan(0, row.IndexOf('|'));
-        label.CopyTo(copy);
-
+        var columns = new ScreenColumns(row);
+        var index = row.IndexOf('|');
+        var copy = new StringBuilder(row[..index]);
+        var barColumns = Enumerable.Range(0, row.Length)
+            .Where(at => row[at] == '|')
+            .Select(columns.ColumnOf)
+            .ToHashSet();
         foreach (var operation in operations)
         {
-            var start = (int)operation.Invoked;
-
             // If this bar shares its | with the previous bar, its call counts as one column later.
             // The copy must still begin at the |.
-            if (row[start] != '|') start--;
-            var end = (int)Math.Min(operation.Returned, row.Length - 1) + 1;
-            row.CopyTo(start, copy, start, end - start);
+            var start = (int)operation.Invoked;
+            if (!barColumns.Contains(start)) start--;
+
+            for (; index < row.Length && columns.ColumnOf(index) <= operation.Returned; index++)
+            {
+                var column = columns.ColumnOf(index);
+                if (column >= start) copy.Append(row[index]);
+                else copy.Append(' ', columns.ColumnOf(index + 1) - column);
+            }
         }
 
-        return new string(copy).TrimEnd();
+        return copy.ToString().TrimEnd();
     }
 
     private static Operation ToKeyValueOperation(Operation operation) => operation.Function switch
@@ -80,32 +84,30 @@ internal static class DrawingReader
 
     private static IEnumerable<DrawnOperation> ReadBars(string text)
     {
-        var rowCount = 0;
-        foreach (var (number, line) in Texts.SplitLines(text))
+        var rows = Texts.SplitLines(text)
+            .Select(line => (line.Number, Text: NormalizeRow(line.Line.Span)))
+            .Where(row => row.Text.Length > 0 && !IsComment(row.Text))
+            .ToList();
+        if (rows.Count == 0)
+            throw new HistoryFormatException(line: 1, "no operation is drawn here; one is drawn |-Wx1-|.");
+
+        foreach (var (index, (number, row)) in rows.Index())
         {
-            var row = NormalizeBars(ExpandTabs(line.Span)).TrimEnd();
             var firstBar = row.IndexOf('|');
-            if (row.Length == 0 || IsComment(row)) continue;
             if (firstBar < 0)
             {
-                // Skip a heading such as "example 1:", which MIT's lecture notes put above a
-                // drawing.
-                if (rowCount == 0 && row[^1] == ':') continue;
                 throw new HistoryFormatException(number,
                     $"there is no bar in '{Texts.Abbreviate(row)}'; an operation is drawn |-Wx1-|, "
                     + "and a line of words begins with #.");
             }
 
-            rowCount++;
-            var client = ParseClient(row[..firstBar], number, rowCount);
-            foreach (var bar in new DrawnRow(row, number, client).Read(firstBar)) yield return bar;
+            var client = ParseClient(row[..firstBar], number, index + 1);
+            var drawnRow = new DrawnRow(row, number, client, isOnlyRow: rows.Count == 1);
+            foreach (var bar in drawnRow.Read(firstBar)) yield return bar;
         }
-
-        if (rowCount == 0)
-            throw new HistoryFormatException(line: 1, "no operation is drawn here; one is drawn |-Wx1-|.");
     }
 
-    private static bool IsComment(string row)
+    public static bool IsComment(string row)
     {
         var text = row.TrimStart();
         return text.StartsWith('#') || text.StartsWith(';') || text.StartsWith("//", StringComparison.Ordinal);
@@ -115,7 +117,7 @@ internal static class DrawingReader
     {
         var label = prefix.Trim();
         if (label.Length == 0) return string.Create(CultureInfo.InvariantCulture, $"row {row}");
-        if (label.Length > 1 && label[^1] == ':') return label[..^1].TrimEnd();
+        if (label.Length > 1 && label[^1] is ':' or '：') return label[..^1].TrimEnd();
         throw new HistoryFormatException(lineNumber,
             $"'{Texts.Abbreviate(label)}' comes before the first bar; the label of a row ends with a colon, C1:, "
             + "and a bar begins with |-.");
@@ -131,103 +133,7 @@ internal static class DrawingReader
         return text;
     }
 
-    private static string ExpandTabs(ReadOnlySpan<char> line)
-    {
-        if (!line.Contains('\t')) return line.ToString();
-        var text = new StringBuilder();
-        foreach (var letter in line)
-        {
-            if (letter == '\t') text.Append(' ', TabStop - text.Length % TabStop);
-            else text.Append(letter);
-        }
-
-        return text.ToString();
-    }
-}
-
-/// <summary>One row of a drawing.</summary>
-internal readonly struct DrawnRow(string row, int line, string client)
-{
-    /// <param name="LabelEnd">The column after the label and its dashes.</param>
-    /// <param name="Column">The column in which the bar ends.</param>
-    /// <param name="IsClosed">Whether it ends with <c>-|</c>, which means a return.</param>
-    private readonly record struct BarEnd(int LabelEnd, int Column, bool IsClosed);
-
-    /// <summary>The operations, from the column of the first bar on.</summary>
-    public IEnumerable<DrawnOperation> Read(int start)
-    {
-        var invoked = start;
-        while (start >= 0)
-        {
-            var end = FindBarEnd(start);
-            var label = row[(start + 1)..end.LabelEnd].Trim('-', ' ');
-            var nextStart = FindNextBar(end.Column);
-
-            // If a client makes another call after an unanswered one, it has given up on the first.
-            var gaveUpAt = nextStart >= 0 ? nextStart - 1 : Operation.Never;
-            var returned = end.IsClosed ? end.Column : gaveUpAt;
-            yield return new DrawnOperation(label, line, client, invoked, returned, end.IsClosed);
-
-            // Two bars may share an end; the second call comes after the first return then.
-            invoked = nextStart == end.Column ? nextStart + 1 : nextStart;
-            start = nextStart;
-        }
-    }
-
-    private BarEnd FindBarEnd(int start)
-    {
-        var opening = row.AsSpan(start, Math.Min(2, row.Length - start));
-        if (opening is not "|-")
-            throw new HistoryFormatException(
-                line, $"a bar begins with |-, but column {start + 1} has '{Texts.Abbreviate(opening)}'.");
-
-        for (var at = start + 1; at < row.Length; at++)
-        {
-            if (row[at] == '"') at = Texts.FindClosingQuote(row, at);
-            if (at == row.Length) throw CreateMissingEndError(start, at);
-            var isPastOpening = at > start + opening.Length;
-            if (row[at] == '|' && row[at - 1] == '-' && isPastOpening) return new(at, at, IsClosed: true);
-            if (IsGapAfterBar(at)) return new(at, at, IsClosed: false);
-            if (row[at] == '|') throw CreateMissingEndError(start, at);
-        }
-
-        // A bar without a return may run to the end of the row, as in |-Wx1--- or |-Wx1-->.
-        if (row[^1] is not ('-' or '>')) throw CreateMissingEndError(start, row.Length);
-        var labelEnd = row[^1] == '>' ? row.Length - 1 : row.Length;
-        return new(labelEnd, row.Length, IsClosed: false);
-    }
-
-    /// <summary>Whether blanks follow the dashes, and then at most a bar or a comment.</summary>
-    private bool IsGapAfterBar(int at)
-    {
-        if (row[at] != ' ' || row[at - 1] is not ('-' or '>')) return false;
-        var rest = row.AsSpan(at).TrimStart();
-        return rest.IsEmpty || rest[0] is '|' or '#';
-    }
-
-    private HistoryFormatException CreateMissingEndError(int start, int end) =>
-        new(line,
-            $"the bar '{Texts.Abbreviate(row.AsSpan(start, end - start))}' in column {start + 1} has no end; "
-            + "it ends with -|, or with dashes where no reply came.");
-
-    /// <summary>The column of the next bar; -1 when there is none.</summary>
-    private int FindNextBar(int end)
-    {
-        for (var at = end + 1; at < row.Length && row[at] != '#'; at++)
-        {
-            if (row[at] == '|') return at;
-            if (row[at] is not (' ' or '-'))
-                throw new HistoryFormatException(line,
-                    $"'{Texts.Abbreviate(row.AsSpan(at))}' appears where the next bar should begin, |-; "
-                    + "words after the bars begin with #.");
-            if (row[at] == ' ') continue;
-
-            var isSharedEnd = at == end + 1 && row[end] == '|';
-            if (isSharedEnd) return end;
-            throw new HistoryFormatException(
-                line, $"'{Texts.Abbreviate(row.AsSpan(at))}' appears where the next bar should begin, |-.");
-        }
-
-        return -1;
-    }
+    /// <summary>Replaces tabs and wide blanks with plain blanks, and keeps all columns.</summary>
+    private static string NormalizeRow(ReadOnlySpan<char> line) =>
+        NormalizeBars(ScreenColumns.ExpandTabs(line)).Replace("\u3000", "  ").TrimEnd();
 }

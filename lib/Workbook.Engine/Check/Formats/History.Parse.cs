@@ -49,7 +49,7 @@ public sealed partial class History
     public string Excerpt(string text, IEnumerable<Operation> operations)
     {
         ArgumentNullException.ThrowIfNull(text);
-        text = text.TrimStart(Texts.ByteOrderMark);
+        text = HistoryTitle.Remove(text);
         var keptOperations = operations.ToHashSet<object>(ReferenceEqualityComparer.Instance);
         return FormatGuess.Of(text) switch
         {
@@ -88,7 +88,7 @@ public sealed partial class History
     private static History Parse(string text, HistoryFormat? format)
     {
         ArgumentNullException.ThrowIfNull(text);
-        if (text.StartsWith(Texts.ByteOrderMark)) text = text[1..];
+        text = HistoryTitle.Remove(text);
         var history = (format ?? FormatGuess.Of(text)) switch
         {
             HistoryFormat.Drawing => FromParsedOperations(DrawingReader.Read(text)),

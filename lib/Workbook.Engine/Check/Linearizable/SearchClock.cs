@@ -16,6 +16,9 @@ internal sealed class SearchClock(TimeSpan limit)
     private readonly long _start = Stopwatch.GetTimestamp();
     private volatile int _lastNeededPartition = int.MaxValue;
 
+    /// <summary>The time that is left; negative once it is over.</summary>
+    public TimeSpan Remaining => limit - Stopwatch.GetElapsedTime(_start);
+
     /// <summary>Whether the time is over.</summary>
     /// <exception cref="OperationCanceledException">The cell was interrupted.</exception>
     public bool HasEnded()

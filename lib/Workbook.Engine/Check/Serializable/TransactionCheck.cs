@@ -29,6 +29,7 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
 
     public TVerdict Run()
     {
+        var clock = new SearchClock(limits.Time);
         var readsFrom = new ReadsFrom(_history);
         if (readsFrom.Refusal is { } refusal) return blankVerdict with { IsUnsupported = true, Reason = refusal };
         if (!_history.Transactions.Any(transaction => transaction.Outcome == TransactionOutcome.Committed))
@@ -53,7 +54,7 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
         var hasChoices = dependencies.Chains.Count > 0 || HasSnapshots;
         if (hasChoices && !blankVerdict.IsInRealTime && TryRealTimeOrder(readsFrom) is { } verdict) return verdict;
 
-        var search = CreateSearch(dependencies, limits);
+        var search = CreateSearch(dependencies, limits with { Time = clock.Remaining });
         var end = search.Find();
         if (end == SearchEnd.Found) return Accept(dependencies, search);
         if (end != SearchEnd.NoOrder) return ReportUndecided(end, dependencies, readsFrom);

@@ -16,7 +16,7 @@ public sealed partial class TransactionHistory
     public static TransactionHistory Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        if (text.StartsWith(Texts.ByteOrderMark)) text = text[1..];
+        text = HistoryTitle.Remove(text);
         var history = TransactionLine.CanParse(text) ? TransactionLine.Read(text) : TransactionEvents.Read(text);
         if (history.Transactions.Count > 0) return history;
         throw new HistoryFormatException(
@@ -32,7 +32,7 @@ public sealed partial class TransactionHistory
     public string Excerpt(string text, IEnumerable<RecordedTransaction> transactions)
     {
         ArgumentNullException.ThrowIfNull(text);
-        text = text.TrimStart(Texts.ByteOrderMark);
+        text = HistoryTitle.Remove(text);
         var keptTransactions = transactions.ToHashSet();
         if (TransactionLine.CanParse(text))
         {
@@ -49,8 +49,11 @@ public sealed partial class TransactionHistory
     /// <see cref="History.Parse(string)"/> reads.
     /// </summary>
     /// <exception cref="HistoryFormatException">It is neither.</exception>
-    public static bool LooksTransactional(string text) =>
-        TransactionLine.CanParse(text) || TransactionEvents.CanParse(text);
+    public static bool LooksTransactional(string text)
+    {
+        text = HistoryTitle.Remove(text);
+        return TransactionLine.CanParse(text) || TransactionEvents.CanParse(text);
+    }
 
     internal static TransactionHistory Of(
         List<RecordedTransaction> transactions,

@@ -57,6 +57,21 @@ internal sealed class TransactionLine
         return !isEdnOrJson && !DrawingReader.HasBars(first) && !LogEvents.IsLog(text);
     }
 
+    /// <summary>Whether one line is a well-formed transaction, or gives initial values.</summary>
+    public static bool IsValid(string line)
+    {
+        if (!CanParse(line)) return false;
+        try
+        {
+            Read(line);
+            return true;
+        }
+        catch (HistoryFormatException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Copies the chosen lines, and those that give the initial values.</summary>
     public static string CopyExcerpt(string text, Func<int, bool> isKept) =>
         string.Concat(Texts.SplitLines(text)
