@@ -129,7 +129,7 @@ internal static partial class HistoryTitle
     [GeneratedRegex(
         """
         [{}│├┤┃¦｜] | (?<!\ )\| | \|(?!\ )                # a brace, or a bar's end
-        | (^|[\s:])-+\w\S*-(\s|$)                         # --Ax--
+        | (^|[\s:\[(<])-+\w\S*- | ^[Cc]\d+:\s*\S          # --Ax--, C1: Ax
         | \b([WR][a-z]*|[wr][a-z]?|A[a-z])(\d+|nil)\b     # Wx1
         | \b[WR][a-z]-(\s|$) | \w>\w                      # Rx-, Cx1>2
         | [A-Za-z]\( | \w\s*=\s*\S                        # put(x, 1), x = 0
@@ -145,11 +145,12 @@ internal static partial class HistoryTitle
     [GeneratedRegex(
         """
         ^[TtCc]\d+\b | \d-[\d.?]*:                        # T1, 0-8:
+        | ^[^\s:]+:.+(?<!\w[.?!])$                        # one name, and then no sentence
+        | ^\S+\s+[rwa]\ \S+\ \S+\s*(,|$)                  # Anna a log pen
         | [:,]\s*([b-zRW]|read|write|append|get|put)\ \S+(\ \S+)?\s*(,|$)   # w x
         | [:,]\s*\S+\ \S+\ (-?\d+|nil|\[.*\])\s*(,|$)     # wirte stock 5
         | \b[a-z]\ (\d|nil\b|\[)                          # x 10
-        | ^(?i:i[nit]+a?l+y)\b                            # intially 5
-        | :\s*[A-Za-z]{2}(\d+|-)?(\s+[A-Za-z]{2}(\d+|-)?)*$   # Zx1 Ry
+        | ^(ini|.{1,4}tially\b)                           # intially 5
         """,
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex StepPattern();

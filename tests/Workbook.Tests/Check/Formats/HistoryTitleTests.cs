@@ -72,6 +72,8 @@ public sealed class HistoryTitleTests
     [InlineData("Carl: |Wx3|", Drawing)]
     [InlineData("Carl: Wx3", Drawing)]
     [InlineData("Carl: [--put(x, 3)--]", Drawing)]
+    [InlineData("Carl: <--Ax-->", Drawing)]
+    [InlineData("C3: Ax", Drawing)]
     [InlineData("Initially, x is 0.", Drawing)]
     [InlineData("1 invoke write 1", Events)]
     [InlineData("1\t:invok\t:write\t1", Events)]
@@ -89,6 +91,40 @@ public sealed class HistoryTitleTests
         var error = Assert.Throws<InvalidDataException>(() => Judge($"Homework 2\n{line}\n{text}", model: null));
 
         Assert.Contains("line 2:", error.Message);
+    }
+
+    [Theory]
+    [InlineData(Drawing)]
+    [InlineData(Events)]
+    [InlineData(Edn)]
+    [InlineData(Transactions)]
+    [InlineData(Sessions)]
+    [InlineData("|-Ax-|\n|-Rx-|")]
+    [InlineData("Anna: w stock 5\nBert: r stock 5")]
+    [InlineData("Anna: a log pen\nBert: r log [pen]")]
+    [InlineData("initially stock 5\nBert: r stock 5")]
+    [InlineData("Anna: Wx1\nBert: Rx1")]
+    [InlineData("Anna: put(photo,new)\nBert: get(photo)=new")]
+    public void No_single_typo_turns_the_first_line_into_a_title(string text)
+    {
+        var typos =
+            from index in Enumerable.Range(0, text.IndexOf('\n'))
+            from replacement in new[] { "", "q", " ", $"{text[index]}{text[index]}" }
+            select text.Remove(index, 1).Insert(index, replacement);
+
+        Assert.Equal("", string.Join(" / ", typos.Where(LosesFirstLine).Select(typo => typo.Split('\n')[0])));
+
+        static bool LosesFirstLine(string typo)
+        {
+            try
+            {
+                return HistoryTitle.Remove(typo) != typo;
+            }
+            catch (HistoryFormatException)
+            {
+                return false;
+            }
+        }
     }
 
     private static HistoryAnswer Judge(string text, string? model) =>
