@@ -1,10 +1,5 @@
 using System.Buffers;
-using System.Collections;
-using System.Runtime.CompilerServices;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 
 namespace Workbook.Data;
 
@@ -14,12 +9,6 @@ namespace Workbook.Data;
 /// </summary>
 internal sealed class JsonCodec<T> : Codec<T>
 {
-    private readonly JsonSerializerOptions _printOptions = new()
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        MaxDepth = RecordType.MaxDepth,
-    };
-
     public override void Encode(T value, IBufferWriter<byte> to)
     {
         using var json = new MemoryStream();
@@ -34,28 +23,6 @@ internal sealed class JsonCodec<T> : Codec<T>
     public override void Print(T value, IBufferWriter<byte> to)
     {
         if (value is not null && RecordType.IsScalar(value.GetType())) base.Print(value, to);
-        else Encoding.UTF8.GetBytes(ToReadableJson(value)?.ToJsonString(_printOptions) ?? "null", to);
+        else Encoding.UTF8.GetBytes(ReadableJson.Of(value), to);
     }
-
-    private static JsonNode? ToReadableJson(object? value) => value switch
-    {
-        null => null,
-        bool truth => truth,
-        double number when double.IsFinite(number) => number,
-        float number when float.IsFinite(number) => number,
-        sbyte or byte or short or ushort or int or uint or long or ulong or decimal =>
-            JsonNode.Parse(RecordType.FormatScalar(value)),
-        _ when value is ByteString || RecordType.IsScalar(value.GetType()) => RecordType.FormatScalar(value),
-        IDictionary table when RecordType.IsScalar(table.GetType().GenericTypeArguments[0]) =>
-            ToObject(table.Keys.Cast<object>().Select(key => (RecordType.FormatScalar(key), table[key]))),
-        IEnumerable items => ToArray(items.Cast<object?>()),
-        ITuple tuple => ToArray(Enumerable.Range(0, tuple.Length).Select(index => tuple[index])),
-        _ => ToObject(
-            RecordType.FieldsOf(value.GetType()).Select(field => (RecordType.NameOf(field), field.GetValue(value)))),
-    };
-
-    private static JsonArray ToArray(IEnumerable<object?> items) => new([.. items.Select(ToReadableJson)]);
-
-    private static JsonObject ToObject(IEnumerable<(string Name, object? Value)> members) =>
-        new(members.Select(member => KeyValuePair.Create(member.Name, ToReadableJson(member.Value))));
 }

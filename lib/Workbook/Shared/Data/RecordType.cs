@@ -55,6 +55,24 @@ internal static class RecordType
     /// <summary>Whether the type is one of .NET's tuples.</summary>
     public static bool IsTuple(Type type) => type.Namespace == nameof(System) && type.IsAssignableTo(typeof(ITuple));
 
+    /// <summary>Whether the type is part of .NET.</summary>
+    public static bool IsFrameworkType(Type type) => type.Namespace?.Split('.')[0] == nameof(System);
+
+    /// <summary>
+    /// Whether a person wrote the type's <c>ToString</c> to show its data. The compiler's versions
+    /// don't count, and neither do those of .NET's containers, such as <c>Memory&lt;T&gt;</c>.
+    /// </summary>
+    public static bool HasOwnText(Type type)
+    {
+        var method = type.GetMethod(nameof(ToString), Type.EmptyTypes)!;
+        var owner = method.DeclaringType!;
+        if (owner == typeof(object) || owner == typeof(ValueType)) return false;
+        if (owner.IsGenericType && IsFrameworkType(owner)) return false;
+
+        var generated = typeof(CompilerGeneratedAttribute);
+        return !method.IsDefined(generated, inherit: false) && !owner.IsDefined(generated, inherit: false);
+    }
+
     /// <summary>The item type of an array, list, set or dictionary. Null for other types.</summary>
     public static Type? ItemTypeOf(Type type)
     {
@@ -97,10 +115,10 @@ internal static class RecordType
 
         var isBuffer = type.IsPointer || type.IsFunctionPointer
             || type.IsDefined(typeof(InlineArrayAttribute)) || type.IsDefined(typeof(UnsafeValueTypeAttribute));
-        var isFrameworkType = type.Namespace?.Split('.')[0] == nameof(System);
         var isNumericStruct = type.IsValueType && type.Namespace == typeof(Complex).Namespace;
         var isOtherCollection = type.IsAssignableTo(typeof(IEnumerable));
-        if (isBuffer || isOtherCollection || (isFrameworkType && !isNumericStruct)) return "it is more than plain data";
+        var isOpaque = IsFrameworkType(type) && !isNumericStruct;
+        if (isBuffer || isOtherCollection || isOpaque) return "it is more than plain data";
         return null;
     }
 

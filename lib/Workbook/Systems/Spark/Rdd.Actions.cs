@@ -91,8 +91,12 @@ public abstract partial class Rdd<T>
     /// Writes one line of text per record, to files <c>part-00000</c> and so on in a new folder.
     /// The folder appears only when it is complete.
     /// </summary>
+    /// <remarks>
+    /// Collections, records and classes are written as JSON, so a group looks like <c>(a, [1,2])</c>.
+    /// To choose another format, map the records to strings first, or give them a <c>ToString</c>.
+    /// </remarks>
     /// <exception cref="SparkException">
-    /// The folder already exists, or cannot be written.
+    /// The folder already exists or cannot be written, or a record holds something other than data.
     /// </exception>
     public void SaveAsTextFile(string folder)
     {

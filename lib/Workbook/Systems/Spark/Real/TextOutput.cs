@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Workbook.Data;
 
@@ -38,7 +37,7 @@ internal static class TextOutput
         using var writer = new StreamWriter(file, append: false, encoding, bufferSize: 1 << 16);
         foreach (var record in records)
         {
-            writer.Write(Convert.ToString(record, CultureInfo.InvariantCulture));
+            writer.Write(OutputText.Of(record));
             writer.Write('\n');
         }
 
