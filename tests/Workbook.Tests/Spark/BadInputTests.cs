@@ -128,6 +128,14 @@ public sealed class BadInputTests
     }
 
     [Fact]
+    public void FlatMap_refuses_an_async_function() =>
+        Assert.Throws<SparkException>(() => SparkInputs.Context().Range(0, 3).FlatMap<long>(async (number, emit) =>
+        {
+            await Task.Yield();
+            emit(number);
+        }));
+
+    [Fact]
     public void Every_shuffle_names_the_record_with_a_null_key()
     {
         var pairs = SparkInputs.Context().Generate(

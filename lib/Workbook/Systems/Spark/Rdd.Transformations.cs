@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Workbook.Sim;
 using Workbook.Spark.Lineage;
 using Workbook.Spark.Scheduling;
@@ -42,9 +43,15 @@ public abstract partial class Rdd<T>
     /// Turns each record into any number of records, handed over one by one: <c>FlatMap&lt;(string,
     /// int)&gt;((line, emit) => …)</c>.
     /// </summary>
+    /// <exception cref="SparkException">The function is <c>async</c>.</exception>
     public Rdd<TResult> FlatMap<TResult>(Action<T, Action<TResult>> map)
     {
         ArgumentNullException.ThrowIfNull(map);
+        if (map.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
+            throw new SparkException(
+                "The function of FlatMap cannot be async, because whatever it emits after an await would be lost: "
+                + "remove async, and wait for each task with .GetAwaiter().GetResult().");
+
         return MapPartitions("flatMap", (records, _) => EmitResults(records));
 
         IEnumerable<TResult> EmitResults(IEnumerable<T> records)
