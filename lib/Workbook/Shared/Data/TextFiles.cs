@@ -12,7 +12,7 @@ public static class TextFiles
     /// <param name="path">
     /// A file, a folder without subfolders, or a pattern. In a pattern, <c>?</c> is one character,
     /// <c>*</c> is any part of a name, and <c>**</c> is any number of folders. Folders and patterns
-    /// leave out names that start with a dot.
+    /// leave out names that start with a dot, and Windows's <c>desktop.ini</c> and <c>Thumbs.db</c>.
     /// </param>
     /// <exception cref="IOException">The path names no file.</exception>
     public static IReadOnlyList<string> Find(string path) => FileSearch.Find(path, CreateError);
