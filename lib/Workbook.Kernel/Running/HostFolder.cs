@@ -49,11 +49,11 @@ internal sealed record HostFolder(string FullName)
     {
         try
         {
-            foreach (var note in Directory.GetFiles(FullName, ".*.unfinished-*"))
+            foreach (var note in Directory.GetFiles(FullName, ".*.unfinished-*.note"))
             {
                 // A kill may have cut the note short, and then it would name a folder further up.
                 var workFolder = File.ReadAllText(note);
-                if (Path.GetFileName(workFolder) == Path.GetFileName(note)) delete(workFolder);
+                if (Path.GetFileName(workFolder) == Path.GetFileNameWithoutExtension(note)) delete(workFolder);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -8,6 +8,8 @@ namespace Workbook.Data;
 /// </summary>
 internal sealed class OutputFolder : IDisposable
 {
+    private const UnixFileMode OwnerAccess = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
     private readonly string _output;
     private readonly Action<string> _checkReplaceable;
     private readonly string _hiddenFolder;
@@ -20,17 +22,14 @@ internal sealed class OutputFolder : IDisposable
     private readonly string? _noteFile;
 
     /// <summary>Checks the output folder, and creates the hidden one.</summary>
-    /// <param name="output">The output folder. Missing parents are created with it.</param>
+    /// <param name="output">The output folder. Missing parents are created with it. An existing
+    /// folder keeps its Unix mode, and a link keeps pointing to the output.</param>
     /// <param name="checkReplaceable">Gets the output's full path, and throws if the job may not
     /// replace what is there.</param>
     /// <param name="createError">Creates the exception for a folder that can't be created.</param>
     public OutputFolder(string output, Action<string> checkReplaceable, ErrorFactory createError)
     {
-        // A drive on Windows has only one letter before its colon.
-        if (output.IndexOf(":/", StringComparison.Ordinal) > 1 && !Path.IsPathRooted(output))
-            throw createError($"The output {output} is a URL; name a folder of this machine.");
-
-        _output = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
+        _output = FindOutput(output, createError);
         _checkReplaceable = checkReplaceable;
         if (File.Exists(_output)) throw createError($"The output folder {_output} is a file; name another folder.");
         checkReplaceable(_output);
@@ -44,13 +43,16 @@ internal sealed class OutputFolder : IDisposable
             foreach (var folder in Directory.GetDirectories(parent, $"{prefix}*")) RemoveIfAbandoned(folder);
             _hiddenFolder = Path.Combine(parent, $"{prefix}{Guid.NewGuid():N}");
             _noteFile = WriteNote(_hiddenFolder);
+            // The unfinished files must be as private as the output.
+            if (!OperatingSystem.IsWindows() && Directory.Exists(_output))
+                Directory.CreateDirectory(_hiddenFolder, File.GetUnixFileMode(_output) | OwnerAccess);
             IntermediateFolder = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "intermediate")).FullName;
             StagingFolder = Directory.CreateDirectory(Path.Combine(_hiddenFolder, "output")).FullName;
             _lockFile = new FileStream(LockFileOf(_hiddenFolder), FileMode.Create, FileAccess.Write, FileShare.None);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw createError($"The output folder {_output} cannot be made: {error.Message.TrimEnd('.')}.", error);
+            throw createError(DescribeFailure(_output, error), error);
         }
     }
 
@@ -79,9 +81,10 @@ internal sealed class OutputFolder : IDisposable
         if (Directory.Exists(_output)) BusyFiles.MoveFolder(_output, OldOutputOf(_hiddenFolder));
         try
         {
+            CopyMode(OldOutputOf(_hiddenFolder), StagingFolder);
             BusyFiles.MoveFolder(StagingFolder, _output);
         }
-        catch (IOException) when (Directory.Exists(OldOutputOf(_hiddenFolder)) && !Directory.Exists(_output))
+        catch when (Directory.Exists(OldOutputOf(_hiddenFolder)) && !Directory.Exists(_output))
         {
             BusyFiles.MoveFolder(OldOutputOf(_hiddenFolder), _output);
             throw;
@@ -105,12 +108,47 @@ internal sealed class OutputFolder : IDisposable
         }
     }
 
+    /// <summary>The output's full path, or that of its target if it is a link.</summary>
+    private static string FindOutput(string output, ErrorFactory createError)
+    {
+        // A drive on Windows has only one letter before its colon.
+        if (output.IndexOf(":/", StringComparison.Ordinal) > 1 && !Path.IsPathRooted(output))
+            throw createError($"The output {output} is a URL; name a folder of this machine.");
+
+        var path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
+        try
+        {
+            if (FolderPaths.ContainsCurrentFolder(path))
+                throw createError(
+                    $"The output would replace {path}, which is or holds the current folder; "
+                    + "name a new folder, such as \"output\".");
+            return new DirectoryInfo(path).LinkTarget is null ? path : FolderPaths.FollowLinks(path);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw createError(DescribeFailure(path, error), error);
+        }
+    }
+
+    private static string DescribeFailure(string output, Exception error) =>
+        $"The output folder {output} cannot be made: {error.Message.TrimEnd('.')}.";
+
+    private static void CopyMode(string oldFolder, string newFolder)
+    {
+        if (OperatingSystem.IsWindows() || !Directory.Exists(oldFolder)) return;
+
+        // Some disks give all folders the same mode, and refuse to set one.
+        var mode = File.GetUnixFileMode(oldFolder);
+        if (mode != File.GetUnixFileMode(newFolder)) File.SetUnixFileMode(newFolder, mode);
+    }
+
     private static string? WriteNote(string hiddenFolder)
     {
         var notesFolder = Environment.GetEnvironmentVariable("WORKBOOK_UNFINISHED_NOTES");
         if (!Directory.Exists(notesFolder)) return null;
 
-        var file = Path.Combine(notesFolder, Path.GetFileName(hiddenFolder));
+        // The notes are in the temporary folder. The hidden folder may be too, so their names differ.
+        var file = Path.Combine(notesFolder, $"{Path.GetFileName(hiddenFolder)}.note");
         File.WriteAllText(file, hiddenFolder);
         return file;
     }
