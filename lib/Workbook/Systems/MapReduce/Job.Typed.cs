@@ -16,6 +16,7 @@ public sealed class Job<TKey, TValue, TResult> : Job
     {
         _step = step;
         Reducer = reduce ?? throw new ArgumentNullException(nameof(reduce));
+        RefuseAsync(reduce, "reduce");
         KeyCodec = step.KeyCodec ?? GetKeyCodec();
         ValueCodec = step.ValueCodec ?? GetValueCodec<TValue>("value");
         ResultCodec = resultCodec ?? GetValueCodec<TResult>("result");

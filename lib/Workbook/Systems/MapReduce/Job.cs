@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Workbook.Data;
 using Workbook.MapReduce.Tasks;
 
@@ -39,6 +40,7 @@ public abstract partial class Job
     /// Begins a job: <c>Job.Map((Line line, Emit&lt;string, int&gt; emit) => …).Reduce((key,
     /// values) => …)</c>.
     /// </summary>
+    /// <exception cref="MapReduceException">The function is <c>async</c>.</exception>
     public static MapStep<TKey, TValue> Map<TKey, TValue>(Mapper<TKey, TValue> map)
         where TKey : notnull => new(map);
 
@@ -90,6 +92,15 @@ public abstract partial class Job
     internal static void CheckReducers(int reducers)
     {
         if (reducers < 1) throw new MapReduceException($"A job needs at least 1 reduce task; it was given {reducers}.");
+    }
+
+    /// <summary>An async function returns at its first await, and no task can wait for the rest.</summary>
+    internal static void RefuseAsync(Delegate function, string role)
+    {
+        if (!function.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)) return;
+        throw new MapReduceException(
+            $"The {role} function cannot be async, because whatever it does after an await would be lost: "
+            + "remove async, and wait for each task with .GetAwaiter().GetResult().");
     }
 
     /// <summary>The same result, with the types of this job's keys and results.</summary>

@@ -32,7 +32,16 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     public bool HasLeft { get; private set; }
 
     /// <summary>Called when the worker leaves.</summary>
-    public Action? OnLeave { get; init; }
+    /// <exception cref="MapReduceException">The function is <c>async</c>.</exception>
+    public Action? OnLeave
+    {
+        get;
+        init
+        {
+            if (value is not null) Job.RefuseAsync(value, nameof(OnLeave));
+            field = value;
+        }
+    }
 
     /// <summary>The kinds of tasks that the worker asks for: usually both.</summary>
     internal IReadOnlyList<TaskKind> TaskKinds { get; init; } = [TaskKind.Map, TaskKind.Reduce];
