@@ -54,7 +54,12 @@ internal static class FaultBands
         {
             var start = Words.Number(period.From / unit);
             var time = period.From == period.To ? $"At {start}" : $"{start} to {Words.Number(period.To / unit)}";
-            foreach (var line in Words.Wrap($"<b>{time}:</b> {period.Text}", LettersPerPlot)) yield return line;
+            var heading = $"<b>{time}:</b>";
+            foreach (var (index, line) in Words.Wrap($"{heading} {period.Text}", LettersPerPlot).Index())
+            {
+                var hasHeading = index == 0 && line.StartsWith(heading, StringComparison.Ordinal);
+                yield return hasHeading ? heading + ChartText.Escape(line[heading.Length..]) : ChartText.Escape(line);
+            }
         }
 
         if (periods.Count > MaxListedPeriods) yield return $"and {periods.Count - MaxListedPeriods} more";
@@ -68,13 +73,13 @@ internal static class FaultBands
         var letters = (int)(LettersPerPlot * ((period.To - period.From) / runLength));
         if (period.Text.Split(' ').Any(word => word.Length > letters)) return null;
         var lines = Words.Wrap(period.Text, letters).ToList();
-        return lines.Count <= MaxLabelLines ? string.Join("<br>", lines) : null;
+        return lines.Count <= MaxLabelLines ? string.Join("<br>", lines.Select(ChartText.Escape)) : null;
     }
 
     /// <summary>With yref = "paper", y runs from 0 at the plot's bottom to 1 at its top.</summary>
     private static object CreateBand(FaultPeriod period, TimeSpan unit) => new
     {
-        name = period.Text,
+        name = ChartText.Escape(period.Text),
         x0 = period.From / unit,
         x1 = period.To / unit,
         yref = "paper",

@@ -23,7 +23,8 @@ internal static class GanttChart
         string[] rows = [.. firstRows.Union(bars.Select(bar => bar.Row).Distinct().Order(naturalOrder))];
 
         // The range shows rows without bars too, and puts the first row at the top.
-        var yaxis = new { type = "category", categoryarray = rows, range = new[] { rows.Length - 0.4, -0.6 } };
+        var categoryarray = Array.ConvertAll(rows, ChartText.Escape);
+        var yaxis = new { type = "category", categoryarray, range = new[] { rows.Length - 0.4, -0.6 } };
         var height = Math.Clamp(FrameHeight + RowHeight * rows.Length, MinHeight, MaxHeight);
         var isCrowded = bars.CountBy(bar => bar.Row).Any(row => row.Value > MaxOutlinedBars);
         var kinds = bars.GroupBy(bar => bar.Kind)
@@ -48,7 +49,7 @@ internal static class GanttChart
         return Chart.Bar(lengths, kind.Select(bar => bar.Row), kind.Key).WithTraceStyle(new
         {
             @base = kind.Select(bar => bar.Start).ToArray(),
-            hovertext = kind.Select(bar => bar.Label ?? bar.Kind).ToArray(),
+            hovertext = kind.Select(bar => ChartText.Escape(bar.Label ?? bar.Kind)).ToArray(),
             hovertemplate = "%{y}: %{hovertext}, %{base:.4~g} to %{x:.4~g} s<extra></extra>",
             // Left alone, the bars of a kind would cover the rows between its own.
             width = 0.85,

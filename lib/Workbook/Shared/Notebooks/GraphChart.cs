@@ -1,4 +1,3 @@
-using System.Net;
 using Plotly.NET.CSharp;
 using GenericChart = Plotly.NET.GenericChart;
 
@@ -50,7 +49,7 @@ internal static class GraphChart
             {
                 type = "bar",
                 name = sizes.Count > MaxNodes ? $"the largest {MaxNodes} of {sizes.Count:N0}" : "",
-                x = valueByNode.Keys.Select(EscapeText).ToArray(),
+                x = valueByNode.Keys.Select(ChartText.Escape).ToArray(),
                 y = valueByNode.Values.ToArray(),
             },
         });
@@ -70,7 +69,7 @@ internal static class GraphChart
         var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}<br>" : "";
         return chart.WithAnnotation(new
         {
-            text = $"{caption}Arrows are links. Larger circles have higher {EscapeText(valuesName)}.",
+            text = $"{caption}Arrows are links. Larger circles have higher {ChartText.Escape(valuesName)}.",
             x = 0,
             yref = "paper",
             y = 0,
@@ -81,7 +80,7 @@ internal static class GraphChart
         string FormatLabel(string name)
         {
             var selfLoop = arrows.Contains((name, name)) ? " ↺" : "";
-            return $"<b>{EscapeText(name)}</b>{selfLoop}<br>{valueByNode[name]:0.00}";
+            return $"<b>{ChartText.Escape(name)}</b>{selfLoop}<br>{valueByNode[name]:0.00}";
         }
     }
 
@@ -139,7 +138,4 @@ internal static class GraphChart
     };
 
     private sealed record Node(string Name, double X, double Y, double Diameter);
-
-    /// <summary>plotly.js reads a few tags and entities, but it doesn't know the one for a quote.</summary>
-    private static string EscapeText(string text) => WebUtility.HtmlEncode(text).Replace("&quot;", "\"");
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using Plotly.NET.CSharp;
 using Workbook.Clusters;
 using Workbook.Draw;
@@ -23,7 +22,7 @@ internal static class LatencyChart
         List<Plotly.NET.GenericChart> lines = [];
         foreach (var (name, report) in reports)
         {
-            var line = Chart.Line(ListPoints(report.Latencies, unit), Name: WebUtility.HtmlEncode(name));
+            var line = Chart.Line(ListPoints(report.Latencies, unit), Name: name);
             lines.Add(line.WithTraceStyle(new { line = new { shape = "hv" } }));
         }
 

@@ -35,7 +35,7 @@ internal static class LineBundles
                 var isFirst = series == bundle[0];
                 charts.Add(Chart.Line(series.X, series.Y, isFirst ? legend : series.Name).WithTraceStyle(new
                 {
-                    meta = series.Name,
+                    meta = ChartText.Escape(series.Name),
                     hovertemplate = "(%{x}, %{y})<extra>%{meta}</extra>",
                     legendgroup = legend,
                     showlegend = isFirst,
