@@ -24,9 +24,20 @@ public sealed class WordsTests
     [InlineData("ΟΔΟΣ οδος İki 𐐀𐐨", "οδος οδος iki 𐐨𐐨")]
     [InlineData("E\u0301te\u0301 har\u00ADbor\u00A0a\u200Cb\u200C", "e\u0301te\u0301 harbor a\u200Cb")]
     [InlineData("caf\u00E9 cafe\u0301", "caf\u00E9 cafe\u0301")]
+    [InlineData("ﬁrst First oﬃce", "first first office")]
+    [InlineData("ЁЛКА Ёлка, ȺB ǅ Ωß·x 'Я' д’Арк", "ёлка ёлка ⱥb ǆ ωß x я д'арк")]
     [InlineData("", "")]
     public void Prose_has_words_in_any_language(string text, string words) =>
         Assert.Equal(words, string.Join(' ', Prose.Words(text)));
+
+    [Fact]
+    public void Every_letter_gets_the_lower_case_that_dotnet_gives_it()
+    {
+        var letters = Enumerable.Range(0, 0x3000).Select(code => (char)code).Where(char.IsLetter).Except("İ");
+
+        Assert.All(letters, letter => Assert.Equal(
+            [$"{letter}a{letter}a".ToLowerInvariant(), "b"], Prose.Words($" {letter}A{letter}a b")));
+    }
 
     [Fact]
     public void Half_a_character_is_no_word() => Assert.Equal(["a", "b"], Prose.Words("\udc00a\ud83db\ud83d"));
