@@ -9,11 +9,13 @@ namespace Workbook.Benchmarks;
 /// <param name="Seconds">The CPU time of its work, on all cores together.</param>
 /// <param name="Megabytes">The peak resident memory of its process.</param>
 /// <param name="Answer">The lines of its output, by their first word.</param>
-internal sealed record Measurement(string Name, double Seconds, double Megabytes, Dictionary<string, string> Answer);
+/// <param name="AllocatedMegabytes">What its work has allocated, if it is one of the examples.</param>
+internal sealed record Measurement(
+    string Name, double Seconds, double Megabytes, Dictionary<string, string> Answer, double? AllocatedMegabytes);
 
 /// <summary>
 /// A program that reads an input and writes an output. It measures itself, so that its start-up
-/// doesn't count, and prints <c>cost: SECONDS BYTES NAME</c>.
+/// doesn't count, and prints <c>cost: SECONDS BYTES NAME</c>, and perhaps <c>allocated: BYTES</c>.
 /// </summary>
 /// <param name="CreateCommand">Makes the command from the paths of the input and output.</param>
 /// <param name="Setup">A shell script that succeeds if the program is ready to run.</param>
@@ -32,10 +34,10 @@ internal sealed partial record Contestant(
     public static Contestant ObviousDuckDb { get; } =
         DuckDb with { CreateCommand = (input, output) => ["node", "duckdb.js", "obvious", input, output] };
 
-    public static Contestant Igraph { get; } = new(
+    public static Contestant SciPy { get; } = new(
         (input, output) => ["python3", "ranks.py", input, output],
-        "python3 -c 'import igraph'",
-        "igraph is left out: activate a Python environment, and run `pip install igraph` in it.");
+        "python3 -c 'import pandas, scipy'",
+        "SciPy is left out: activate a Python environment, and run `pip install scipy pandas` in it.");
 
     public static Contestant Porcupine { get; } = new(
         (input, output) => ["porcupine/porcupine.test", input, output],
@@ -65,7 +67,8 @@ internal sealed partial record Contestant(
         var answer = File.ReadLines(output)
             .Select(line => line.Split(' ', 2))
             .ToDictionary(words => words[0], words => words[1]);
-        return new(cost.Groups["name"].Value, ReadNumber("seconds"), ReadNumber("bytes") / 1e6, answer);
+        double? allocated = cost.Groups["allocated"].Success ? ReadNumber("allocated") / 1e6 : null;
+        return new(cost.Groups["name"].Value, ReadNumber("seconds"), ReadNumber("bytes") / 1e6, answer, allocated);
 
         double ReadNumber(string group) => double.Parse(cost.Groups[group].Value, CultureInfo.InvariantCulture);
     }
@@ -84,6 +87,6 @@ internal sealed partial record Contestant(
         return (shell.ExitCode, printed.Result, errors.Result);
     }
 
-    [GeneratedRegex(@"cost: (?<seconds>[\d.]+) (?<bytes>\d+) (?<name>.+)")]
+    [GeneratedRegex(@"cost: (?<seconds>[\d.]+) (?<bytes>\d+) (?<name>.+)(\s+allocated: (?<allocated>\d+))?")]
     private static partial Regex CostLine();
 }

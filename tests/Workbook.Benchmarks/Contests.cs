@@ -1,6 +1,9 @@
+using System.Text;
 using Workbook.Data;
 using Workbook.MapReduce;
 using Workbook.Sim;
+using Workbook.Spark;
+using Workbook.Spark.Apps;
 
 namespace Workbook.Benchmarks;
 
@@ -20,6 +23,9 @@ internal static class Contests
         yield return largeBook;
         yield return largeBook with { Peer = Contestant.ObviousDuckDb };
         yield return CountWords("100 MB of random words", input => ZipfText.Write(input, bytes: 100_000_000), runs: 1);
+        yield return CountWords("100 MB of Cyrillic words", WriteCyrillicWords, runs: 1);
+        yield return CountWords("100 MB of C#", RepeatLibrary, runs: 1);
+        yield return CountWords("1 GB of *Moby-Dick*", input => RepeatBook(input, bytes: 1e9), runs: 1);
         yield return Replicate(writes: 1_000, runs: 3);
         yield return Replicate(writes: 10_000, runs: 1);
 
@@ -28,8 +34,9 @@ internal static class Contests
             yield return CheckHistories("102 histories of etcd", input => CopyHistories(etcd, input), runs: 3);
         yield return CheckHistories("one history of 50,000 calls", input => WriteHistory(input, 50_000), runs: 1);
 
-        yield return RankPages(links: 1_000_000, runs: 3);
-        yield return RankPages(links: 10_000_000, runs: 1);
+        yield return RankPages("1,000,000 links", () => DrawWeb(1_000_000), runs: 3);
+        yield return RankPages("10,000,000 links", () => DrawWeb(10_000_000), runs: 1);
+        yield return RankPages("3,000,000 links with names", DrawNamedLinks, runs: 1);
         yield return Mine(odds: 1_000, runs: 3);
         yield return Mine(odds: 10_000, runs: 1);
     }
@@ -43,11 +50,11 @@ internal static class Contests
     private static Contest CheckHistories(string histories, Action<string> writeInput, int runs) =>
         new($"linearizability, {histories}", writeInput, [Examples.Linearizability], Contestant.Porcupine, runs);
 
-    private static Contest RankPages(int links, int runs) => new(
-        $"PageRank, {links:N0} links",
-        input => File.WriteAllLines(input, DrawWeb(links)),
+    private static Contest RankPages(string graph, Func<IEnumerable<string>> drawLinks, int runs) => new(
+        $"PageRank, {graph}",
+        input => File.WriteAllLines(input, drawLinks()),
         [Examples.PageRank],
-        Contestant.Igraph,
+        Contestant.SciPy,
         runs,
         Tolerance: 1e-6);
 
@@ -63,6 +70,33 @@ internal static class Contests
         var copies = (int)Math.Round(bytes / new FileInfo(Datasets.MobyDick).Length);
         File.WriteAllLines(input, Enumerable.Repeat(File.ReadAllText(Datasets.MobyDick), copies));
     }
+
+    /// <summary>Respells random words, so that each letter has two bytes. Each line begins with a capital.</summary>
+    private static void WriteCyrillicWords(string input)
+    {
+        ZipfText.Write(input, bytes: 55_000_000);
+        var lines = File.ReadAllLines(input);
+        File.WriteAllLines(input, lines.Select(line => string.Concat(line.Select(Respell))));
+
+        static char Respell(char letter, int index) =>
+            letter == ' ' ? ' ' : (char)(letter - 'a' + (index == 0 ? 'А' : 'а'));
+    }
+
+    /// <summary>Repeats the ASCII lines of the systems' source. The peer's query knows no rare letters.</summary>
+    private static void RepeatLibrary(string input)
+    {
+        var lines = Directory.GetFiles($"{Examples.Root}/lib/Workbook/Systems", "*.cs", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal)
+            .SelectMany(File.ReadLines)
+            .Where(line => Ascii.IsValid(line))
+            .ToList();
+        var copies = (int)Math.Round(1e8 / lines.Sum(line => line.Length + 1));
+        File.WriteAllLines(input, Enumerable.Repeat(lines, copies).SelectMany(copy => copy));
+    }
+
+    private static IEnumerable<string> DrawNamedLinks() => Rmat.GenerateEdges(new SparkContext(), edges: 3_000_000)
+        .Collect()
+        .Select(link => $"Page_{link.From:x}\tPage_{link.To:x}");
 
     /// <summary>
     /// Draws about that many links, most of them within a site. Some sites link only to themselves.

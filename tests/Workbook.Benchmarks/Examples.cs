@@ -11,7 +11,7 @@ namespace Workbook.Benchmarks;
 /// </summary>
 internal static class Examples
 {
-    private static readonly string Root = Path.GetFullPath("../../../../..", AppContext.BaseDirectory);
+    public static readonly string Root = Path.GetFullPath("../../../../..", AppContext.BaseDirectory);
 
     /// <summary>The program that <see cref="BuildWorkbook"/> builds.</summary>
     public static string Program => $"{Root}/lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll";
@@ -82,10 +82,12 @@ internal static class Examples
             var inputPath = {{SyntaxFactory.Literal(input)}};
             var outputPath = {{SyntaxFactory.Literal(output)}};
             var cpuAtStart = Environment.CpuUsage.TotalTime;
+            var bytesAtStart = GC.GetTotalAllocatedBytes();
             {{work}}
             var cpuSeconds = (Environment.CpuUsage.TotalTime - cpuAtStart).TotalSeconds;
             var peakBytes = System.Diagnostics.Process.GetCurrentProcess().PeakWorkingSet64;
             Console.WriteLine($"cost: {cpuSeconds} {peakBytes} the example");
+            Console.WriteLine($"allocated: {GC.GetTotalAllocatedBytes() - bytesAtStart}");
             File.WriteAllLines(outputPath, {{answer}}.Select(pair => $"{pair.Item1} {pair.Item2}"));
             """);
         return ["dotnet", Program, "run", notebook, "--timeout", "30m"];

@@ -50,7 +50,8 @@ internal static class SpeedTable
             {
                 var ours = Measure(contestant);
                 if (peer is not null) CheckAnswers(ours, peer, contest.Tolerance);
-                Console.WriteLine($"| {contest.Task} | {ours.Name} | {FormatCosts(ours, peer)} |");
+                Console.WriteLine(
+                    $"| {contest.Task} | {ours.Name} | {FormatCosts(ours, peer)} | {ours.AllocatedMegabytes:N0} |");
             }
         }
         finally
@@ -96,8 +97,9 @@ internal static class SpeedTable
             $"Measured on {DateTime.Now:d MMMM yyyy}, with {Environment.ProcessorCount} cores ({processor}), "
             + $"{RuntimeInformation.OSDescription} and .NET {Environment.Version}.");
         Console.WriteLine();
-        Console.WriteLine("| Task | Ours | Peer | CPU seconds, ours / peer | Ratio | Peak MB, ours / peer |");
-        Console.WriteLine("| --- | --- | --- | ---: | ---: | ---: |");
+        Console.WriteLine(
+            "| Task | Ours | Peer | CPU seconds, ours / peer | Ratio | Peak MB, ours / peer | MB allocated |");
+        Console.WriteLine("| --- | --- | --- | ---: | ---: | ---: | ---: |");
     }
 
     private static int Fail(string sentence)
