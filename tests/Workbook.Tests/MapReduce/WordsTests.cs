@@ -40,6 +40,9 @@ public sealed class WordsTests
     }
 
     [Fact]
+    public void A_word_in_bytes_equals_its_text() => Assert.True(ByteString.From("кит").Equals("кит"));
+
+    [Fact]
     public void Half_a_character_is_no_word() => Assert.Equal(["a", "b"], Prose.Words("\udc00a\ud83db\ud83d"));
 
     [Theory, Slow]

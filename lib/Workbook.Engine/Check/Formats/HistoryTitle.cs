@@ -106,6 +106,8 @@ internal static partial class HistoryTitle
 
     private static bool MayBeMistyped(string line, LineKind historyKind)
     {
+        if (InitialValuePattern().IsMatch(line)) return true;
+
         // A colon at the end announces what follows.
         if (line[^1] == ':') return false;
         if (OperationPattern().IsMatch(line)) return true;
@@ -125,6 +127,10 @@ internal static partial class HistoryTitle
     [GeneratedRegex(@"^(recorded \d{4}-|(call|fault|transaction) .*\d-)")]
     private static partial Regex RecordingPattern();
 
+    /// <summary>Matches "x is initially 0" and "x starts at 0", which a verdict depends on.</summary>
+    [GeneratedRegex(@"\binitial.*\d|\b(start|begin)s?\ (at|as|with)\ \d", RegexOptions.IgnoreCase)]
+    private static partial Regex InitialValuePattern();
+
     /// <summary>Matches a piece of an operation or an event, in any format.</summary>
     [GeneratedRegex(
         """
@@ -135,8 +141,8 @@ internal static partial class HistoryTitle
         | [A-Za-z]\( | \w\s*=\s*\S                        # put(x, 1), x = 0
         | (^|[\s\[(]):\w | "\s*:                          # :invoke, "type":
         | ^\d+(\t|\s+(?i:invoke|ok|fail|info)\b)          # 0 invoke write 1
-        | \b(r|w|read|write|get|put)\ \S+\ [\d\[]         # w x 1
-        | ^(?i:initial(ly\b|.*\d))                        # Initially, x is 0.
+        | \b(r|w|read|write|get|put)\ \w+\ [\d\[]         # w x 1
+        | ^(?i:initially\b)                               # Initially, x is empty.
         """,
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex OperationPattern();

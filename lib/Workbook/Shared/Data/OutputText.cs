@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Workbook.Data;
 
@@ -15,6 +17,7 @@ internal static class OutputText
         string text => text,
         _ when RecordType.IsScalar(record.GetType()) => RecordType.FormatScalar(record),
         ITuple tuple => $"({string.Join(", ", Enumerable.Range(0, tuple.Length).Select(index => Of(tuple[index])))})",
+        JsonNode or JsonElement => JsonSerializer.Serialize(record, ReadableJson.Options),
         _ when RecordType.HasOwnText(record.GetType()) => RecordType.FormatScalar(record),
         _ => ReadableJson.Of(record),
     };

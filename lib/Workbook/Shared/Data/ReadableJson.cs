@@ -12,7 +12,7 @@ namespace Workbook.Data;
 /// </summary>
 internal static class ReadableJson
 {
-    private static readonly JsonSerializerOptions Options = new()
+    public static readonly JsonSerializerOptions Options = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         MaxDepth = RecordType.MaxDepth,

@@ -24,6 +24,7 @@ public sealed class HistoryTitleTests
     [
         "Exercise 3: is this linearizable?",
         "Homework 2",
+        "Stale read (etcd 3.4)",
         "Example 1:",
         "# Is Rx1 allowed?",
         "(a) Read-your-writes [10 points]",
@@ -75,6 +76,8 @@ public sealed class HistoryTitleTests
     [InlineData("Carl: <--Ax-->", Drawing)]
     [InlineData("C3: Ax", Drawing)]
     [InlineData("Initially, x is 0.", Drawing)]
+    [InlineData("Initially x = 0:", Drawing)]
+    [InlineData("x starts at 0", Drawing)]
     [InlineData("1 invoke write 1", Events)]
     [InlineData("1\t:invok\t:write\t1", Events)]
     [InlineData(":process 1 :type :invoke :f :write :value 1}", Edn)]

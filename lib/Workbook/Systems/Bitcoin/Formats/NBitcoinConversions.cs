@@ -7,8 +7,9 @@ namespace Workbook.Bitcoin;
 /// change to NBitcoin's object does not affect ours.
 /// </summary>
 /// <remarks>
-/// Elsewhere, NBitcoin's types appear only inside methods, so a page without Bitcoin never loads
-/// it. The library avoids <c>Network.Main</c>, which makes a page fetch more assemblies.
+/// Except here and in <see cref="NonceHasher"/>, NBitcoin's types appear only inside methods, so a
+/// page without Bitcoin never loads it.
+/// The library avoids <c>Network.Main</c>, which makes a page fetch more assemblies.
 /// </remarks>
 public static class NBitcoinConversions
 {

@@ -30,6 +30,9 @@ internal static partial class EdgeHeader
     public static bool StandsAboveNumbers(string[] row, IEnumerable<string[]> rowsBelow)
     {
         var others = rowsBelow.Where(other => !other.SequenceEqual(row)).ToList();
+
+        // pandas leaves the corner above its row numbers empty, and numbers the columns that have no names.
+        if (row is ["", _, _, ..] && others.Count > 0 && others.All(other => IsNumeric(other[0]))) return true;
         if (others.Count == 0 || row.Any(IsNumeric)) return false;
         if (others.Any(other => other.Intersect(row.Take(2)).Any(name => name.Length > 0))) return false;
 
@@ -68,6 +71,9 @@ internal static partial class EdgeHeader
     /// <summary>Whether a field is a number, a date or a time.</summary>
     public static bool IsNumeric(string field) => Numeric().IsMatch(field);
 
+    /// <summary>Whether a field is a date, a time of day or a recent year.</summary>
+    public static bool IsTime(string field) => Time().IsMatch(field);
+
     private static string Simplify(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
 
     private static string RemoveDigits(string name) => string.Concat(name.Where(letter => !char.IsDigit(letter)));
@@ -75,6 +81,9 @@ internal static partial class EdgeHeader
     /// <summary>Columns such as ValidFrom and ValidTo hold no pages.</summary>
     [GeneratedRegex("date|time|year|valid")]
     private static partial Regex PeriodOfTime();
+
+    [GeneratedRegex(@"^((19|20)\d\d$|\d+[-/:]\d[-+.:/ \dTZ]*$|\d\d?\.\d\d?\.\d{4})")]
+    private static partial Regex Time();
 
     [GeneratedRegex(@"^[-+.]*\d[-+.,:/ \deETZ]*$")]
     private static partial Regex Numeric();

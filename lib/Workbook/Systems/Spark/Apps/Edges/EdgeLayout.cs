@@ -45,11 +45,12 @@ internal sealed class EdgeLayout
         // R writes no name above its column of row numbers, so its names don't match the columns.
         Names = HasHeader && FirstRow.Length >= Width ? FirstRow : [];
         var namedEnds = EdgeHeader.FindEnds(Names);
+        if (Width > 3) namedEnds.RemoveAll(ends => HoldsTimes(rowsBelow, ends.From) && HoldsTimes(rowsBelow, ends.To));
         HasKnownEnds = options.Columns is not null || namedEnds.Count == 1 || Width == 2;
         (From, To) = options.Columns is { } columns ? (columns.From - 1, columns.To - 1)
             : namedEnds.Count > 0 ? namedEnds[0]
             : Width == 2 ? (0, 1)
-            : SuggestEnds();
+            : SuggestEnds() ?? throw CreateWideTableError();
     }
 
     public EdgeFile File { get; }
@@ -160,14 +161,20 @@ internal sealed class EdgeLayout
                 if (!EdgeHeader.NamesEnds(row, rowsBelow)) continue;
 
                 // A title such as "Flights from Oslo to Rome" has the words of a header, but not its place.
-                var below = rowsBelow.FirstOrDefault() ?? row;
-                var fits = separator == ' ' ? below.Length - row.Length is 0 or 1 : below.Length > 1;
-                if (fits) return (index, separator);
+                var fittingRows = rowsBelow.Count(
+                    below => separator == ' ' ? below.Length - row.Length is 0 or 1 : below.Length > 1);
+                var isAboveHeader = rowsBelow.Take(1).Any(below =>
+                    !below.SequenceEqual(row) && EdgeHeader.NamesEnds(below, rowsBelow.Skip(1)));
+                if (2 * fittingRows >= rowsBelow.Count() && !isAboveHeader) return (index, separator);
             }
         }
 
         return null;
     }
+
+    /// <summary>Columns named From and To may hold a period of time.</summary>
+    private static bool HoldsTimes(IEnumerable<string[]> rows, int column) =>
+        rows.Any() && rows.All(row => column >= row.Length || row[column] == "" || EdgeHeader.IsTime(row[column]));
 
     private static int CountColumns(string[] row) => Array.FindLastIndex(row, field => field.Length > 0) + 1;
 
@@ -179,21 +186,38 @@ internal sealed class EdgeLayout
         return sample;
     }
 
-    /// <summary>The two columns that have the largest part of their values in common.</summary>
-    private (int From, int To) SuggestEnds()
+    /// <summary>
+    /// The two columns that have the most values in common, as a part of their own. A column with
+    /// few different values, such as a year or a count, holds no pages if two others have many more.
+    /// In a wide table, two columns may share a few values by chance, and then the result is null.
+    /// </summary>
+    private (int From, int To)? SuggestEnds()
     {
         const int MaxColumns = 12;
         const int MaxRows = 20_000;
+        const int FewValuesRatio = 20;
+        const int MaxNarrowWidth = 4;
+        const double MinOverlap = 0.1;
         var rows = ReadSample(MaxRows).Skip(HasHeader ? 1 : 0).ToList();
         var columns = Enumerable.Range(0, Math.Min(Width, MaxColumns)).ToList();
         var values = columns.ConvertAll(column =>
             rows.Select(row => row.ElementAtOrDefault(column)).Where(value => value is { Length: > 0 }).ToHashSet());
-        return columns.SelectMany(from => columns.Skip(from + 1), (from, to) => (from, to)).MaxBy(pair =>
+        var manyValues = values.Select(set => set.Count).OrderDescending().ElementAt(1);
+        columns.RemoveAll(column => values[column].Count * FewValuesRatio < manyValues);
+        var best = columns.SelectMany(from => columns.Where(to => to > from), (from, to) => (from, to)).MaxBy(Overlap);
+        return Width <= MaxNarrowWidth || Overlap(best) >= MinOverlap ? best : null;
+
+        double Overlap((int From, int To) pair)
         {
             // The added values keep two flags, such as 0 and 1, from being the best match.
             const double AddedValues = 10;
-            var common = values[pair.from].Count(values[pair.to].Contains);
-            return common / (values[pair.from].Count + values[pair.to].Count - common + AddedValues);
-        });
+            var common = values[pair.From].Count(values[pair.To].Contains);
+            return common / (values[pair.From].Count + values[pair.To].Count - common + AddedValues);
+        }
     }
+
+    private SparkException CreateWideTableError() => new(
+        $"{File.Name} has {Width} columns from line {FirstLine} on, as in {EdgeDoubts.Quote(FirstRow, Separator)}, "
+        + "and no header says which columns hold a link: pass their two numbers, counted from 1, to EdgeList "
+        + "as columns: (from, to). We don't use weights or other columns.");
 }

@@ -17,6 +17,9 @@ internal sealed class EdgeReader(EdgeOptions options)
     private readonly List<(int From, int To)> _links = [];
     private readonly List<EdgeLayout> _layouts = [];
     private readonly EdgeDoubts _doubts = new();
+
+    /// <summary>The links whose own rows call them undirected. If there are any, the others are directed.</summary>
+    private readonly HashSet<int> _undirectedLinks = [];
     private int _commentCount;
     private bool _hasAttributes;
     private int? _firstJoinedLine;
@@ -137,7 +140,9 @@ internal sealed class EdgeReader(EdgeOptions options)
         {
             var field = rows.Fields[column].Span;
             var isMark = Ascii.EqualsIgnoreCase(field, "undirected"u8) || (column == 1 && field.SequenceEqual("--"u8));
-            if (isMark && column != layout.From && column != layout.To) DoubtDirection(layout, rows.Line);
+            if (!isMark || column == layout.From || column == layout.To) continue;
+            DoubtDirection(layout, rows.Line);
+            if (options.Undirected == true) _undirectedLinks.Add(_links.Count);
         }
     }
 
@@ -165,8 +170,8 @@ internal sealed class EdgeReader(EdgeOptions options)
     {
         if (options.Undirected is not null || _doubts.Has("undirected")) return;
         _doubts.Add("undirected", layout.File,
-            $"calls its graph undirected in line {line}: pass undirected: true to EdgeList to follow each link "
-            + "both ways, or false to follow it only as it is written");
+            $"calls its graph undirected in line {line}: pass undirected: true to EdgeList to follow such links "
+            + "both ways, or false to follow them only as they are written");
     }
 
     private void DoubtHashtag()
@@ -191,6 +196,8 @@ internal sealed class EdgeReader(EdgeOptions options)
         if (_hashtag is { Text: [var sign, ..] } && pages.Any(page => page.StartsWith(sign))) DoubtHashtag();
         var graph = new GraphCheck(_layouts, pages, _links, options, _doubts);
         graph.Run();
+        if (_layouts[0] is var first && (first.HasHeader || _doubts.Has("header")))
+            CheckRemark(first, first.FirstLine, string.Join(' ', first.FirstRow));
         _doubts.ThrowIfAny();
 
         var description = $"{Path.GetFileName(path)} has {Words.Count(_links.Count, "link")}";
@@ -201,7 +208,10 @@ internal sealed class EdgeReader(EdgeOptions options)
             description += $" Quotes join several lines into one row, first in line {line}.";
         description += graph.Describe();
 
-        if (options.Undirected == true) _links.AddRange(_links.ConvertAll(link => (link.To, link.From)));
+        if (options.Undirected == true)
+            _links.AddRange([.. _links.Where((_, index) => !IsOneWay(index)).Select(link => (link.To, link.From))]);
         return new(pages, _links, description);
+
+        bool IsOneWay(int link) => _undirectedLinks.Count > 0 && !_undirectedLinks.Contains(link);
     }
 }

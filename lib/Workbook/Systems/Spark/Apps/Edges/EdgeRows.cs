@@ -58,7 +58,7 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
     /// </summary>
     public static (string Row, string? Attributes) Unwrap(string line)
     {
-        if (line is ['(', .. var pair, ')'] && Regex.IsMatch(pair, BalancedParentheses)) return (pair, null);
+        if (line.TrimEnd(',') is ['(', .. var pair, ')'] && Regex.IsMatch(pair, BalancedParentheses)) return (pair, null);
 
         var braces = Regex.Match(line, TrailingAttributes);
         return braces.Success ? (line[..braces.Index], braces.Value) : (line, null);
@@ -102,8 +102,8 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
     private void Split(ByteString line)
     {
         Attributes = null;
-        var isPlain = separator != EdgeSeparators.Arrow && line.Span[^1] is not ((byte)')' or (byte)'}');
-        if (!isPlain || !Csv.SplitRow(line, separator, Fields)) SplitText(line);
+        var mayBeWrapped = line.Span is [(byte)'(', ..] or [.., (byte)'}'];
+        if (mayBeWrapped || separator == EdgeSeparators.Arrow || !Csv.SplitRow(line, separator, Fields)) SplitText(line);
     }
 
     private void SplitText(string line)

@@ -43,7 +43,7 @@ internal static partial class EdgeSeparators
 
         var marked = QuotedNameOrArrow().Replace(row, part => part.Value[0] == '"' ? part.Value : $"{UnitSeparator}");
         var fields = Csv.SplitRow(marked, UnitSeparator);
-        if (fields is not null && FindArrow(row) is ['<' or '←', ..]) Array.Reverse(fields);
+        if (fields is not null && FindArrow(row) is ['<', .., not '>'] or "←") Array.Reverse(fields);
         return fields;
     }
 
