@@ -58,7 +58,8 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
     /// </summary>
     public static (string Row, string? Attributes) Unwrap(string line)
     {
-        if (line.TrimEnd(',') is ['(', .. var pair, ')'] && Regex.IsMatch(pair, BalancedParentheses)) return (pair, null);
+        if (line.TrimEnd(',') is ['(', .. var pair, ')'] && Regex.IsMatch(pair, BalancedParentheses))
+            return (pair, null);
 
         var braces = Regex.Match(line, TrailingAttributes);
         return braces.Success ? (line[..braces.Index], braces.Value) : (line, null);
@@ -103,7 +104,8 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
     {
         Attributes = null;
         var mayBeWrapped = line.Span is [(byte)'(', ..] or [.., (byte)'}'];
-        if (mayBeWrapped || separator == EdgeSeparators.Arrow || !Csv.SplitRow(line, separator, Fields)) SplitText(line);
+        if (mayBeWrapped || separator == EdgeSeparators.Arrow || !Csv.SplitRow(line, separator, Fields))
+            SplitText(line);
     }
 
     private void SplitText(string line)
