@@ -44,10 +44,70 @@ internal static class CompiledCode
     }
 
     /// <summary>
+    /// Finds the static fields and captured variables that some functions use. A captured variable
+    /// may hold another function, such as the factory of a process, which is then searched, too.
+    /// </summary>
+    public static (List<Delegate> Functions, List<Variable> Variables) FindVariables(IEnumerable<Delegate> start)
+    {
+        List<Delegate> functions = [];
+        List<Variable> variables = [];
+        var pending = new Queue<Delegate>(start.SelectMany(function => function.GetInvocationList()));
+        while (pending.TryDequeue(out var function))
+        {
+            if (functions.Contains(function)) continue;
+            functions.Add(function);
+            foreach (var variable in ListVariables(function))
+            {
+                variables.Add(variable);
+                if (variable.Owner is null || variable.Field.GetValue(variable.Owner) is not Delegate nested) continue;
+                foreach (var next in nested.GetInvocationList()) pending.Enqueue(next);
+            }
+        }
+
+        return (functions, [.. variables.Distinct()]);
+    }
+
+    /// <summary>Such a function does the library's own work, and may wrap one of the reader's.</summary>
+    public static bool IsLibraryLambda(MethodBase method) =>
+        CodePlace.IsLibraryCode(method.DeclaringType) && method.Name.StartsWith('<');
+
+    /// <summary>A cell is a class such as Submission#3. No source can declare that name.</summary>
+    public static bool IsCell(Type type) => type.Name.Contains('#');
+
+    public static bool IsInCell(Type? type) => type is not null && (IsCell(type) || IsInCell(type.DeclaringType));
+
+    public static bool IsGenerated(Type type) => type.Name.StartsWith('<');
+
+    /// <summary>
+    /// The search stays in one assembly, or in a notebook's cells. Inside a third-party package it
+    /// would raise false alarms, such as code for threads that this caller never starts.
+    /// </summary>
+    public static bool IsInSearchScope(MethodBase callee, MethodBase caller) =>
+        callee.Module.Assembly == caller.Module.Assembly || IsInCell(callee.DeclaringType);
+
+    public static IEnumerable<MethodBase> ListMethods(Type? type)
+    {
+        if (type is null || type == typeof(object)) return [];
+        var inheritedMethods = ListMethods(type.BaseType);
+        return [.. type.GetMethods(DeclaredMembers), .. type.GetConstructors(DeclaredMembers), .. inheritedMethods];
+    }
+
+    private static IEnumerable<Variable> ListVariables(Delegate function)
+    {
+        var closures = FindClosures(function.Target);
+        var fields = IsLibraryLambda(function.Method)
+            ? closures.Select(closure => closure.GetType()).Where(IsGenerated).SelectMany(type => type.GetFields())
+            : FindUses(function.Method).Select(use => use.Used).OfType<FieldInfo>();
+        return fields.Distinct().SelectMany(field => field.IsStatic
+            ? [new(field, Owner: null)]
+            : closures.Where(field.DeclaringType!.IsInstanceOfType).Select(owner => new Variable(field, owner)));
+    }
+
+    /// <summary>
     /// The objects that hold a function's captured variables. A closure refers to its cell, and a
     /// cell to the earlier cells it uses.
     /// </summary>
-    public static HashSet<object> FindClosures(object? target)
+    private static HashSet<object> FindClosures(object? target)
     {
         var closures = new HashSet<object>(ReferenceEqualityComparer.Instance);
         Collect(target);
@@ -64,24 +124,6 @@ internal static class CompiledCode
         }
     }
 
-    /// <summary>A cell is a class such as Submission#3. No source can declare that name.</summary>
-    public static bool IsCell(Type type) => type.Name.Contains('#');
-
-    public static bool IsInCell(Type? type) => type is not null && (IsCell(type) || IsInCell(type.DeclaringType));
-
-    public static bool IsGenerated(Type type) => type.Name.StartsWith('<');
-
-    /// <summary>
-    /// The search stays in one assembly, or in a notebook's cells. Inside a third-party package it
-    /// would raise false alarms, such as code for threads that this caller never starts.
-    /// </summary>
-    private static bool IsInSearchScope(MethodBase callee, MethodBase caller) =>
-        callee.Module.Assembly == caller.Module.Assembly || IsInCell(callee.DeclaringType);
-
-    private static IEnumerable<MethodBase> ListMethods(Type? type)
-    {
-        if (type is null || type == typeof(object)) return [];
-        var inheritedMethods = ListMethods(type.BaseType);
-        return [.. type.GetMethods(DeclaredMembers), .. type.GetConstructors(DeclaredMembers), .. inheritedMethods];
-    }
+    /// <summary>The owner is a variable's closure or cell, and null for a static field.</summary>
+    public sealed record Variable(FieldInfo Field, object? Owner);
 }

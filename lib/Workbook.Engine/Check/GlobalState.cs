@@ -33,24 +33,9 @@ internal sealed class GlobalState
 
     public GlobalState(Delegate script)
     {
-        var cells = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        var seenFields = new HashSet<FieldInfo>();
-        var pendingCode = new Queue<Delegate>([script]);
-        while (pendingCode.TryDequeue(out var code))
+        foreach (var (field, owner) in CompiledCode.FindVariables([script]).Variables)
         {
-            cells.UnionWith(CompiledCode.FindClosures(code.Target));
-            var fields = CompiledCode.FindUses(code.Method).Select(use => use.Used).OfType<FieldInfo>();
-            foreach (var field in fields)
-            {
-                var isNew = seenFields.Add(field);
-                if (!isNew) continue;
-
-                var owner = field.IsStatic ? null : cells.FirstOrDefault(field.DeclaringType!.IsInstanceOfType);
-                if (IsGlobal(field) && (field.IsStatic || owner is not null)) WatchField(field, owner);
-
-                // A variable may hold more of the script, such as the factory of a process.
-                if (owner is not null && field.GetValue(owner) is Delegate nestedCode) pendingCode.Enqueue(nestedCode);
-            }
+            if (IsGlobal(field)) WatchField(field, owner);
         }
     }
 

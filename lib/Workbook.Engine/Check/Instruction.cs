@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
 
 namespace Workbook.Check;
 
@@ -17,6 +18,9 @@ internal sealed record Instruction(int Offset, OpCode OpCode, int Operand, Membe
     private static readonly Dictionary<short, OpCode> OpCodeByValue = typeof(OpCodes).GetFields()
         .Select(field => (OpCode)field.GetValue(null)!)
         .ToDictionary(opCode => opCode.Value);
+
+    /// <summary>The table is weak, so that a mutant can be unloaded.</summary>
+    private static readonly ConditionalWeakTable<MethodBase, Instruction[]> InstructionsByMethod = [];
 
     /// <summary>The name that all forms of an opcode share: <c>ldloc</c> for <c>ldloc.s</c>.</summary>
     public string Verb => field ??= OpCode.Name!.Split('.')[0];
@@ -43,7 +47,10 @@ internal sealed record Instruction(int Offset, OpCode OpCode, int Operand, Membe
         _ => 1,
     };
 
-    public static IEnumerable<Instruction> ReadAll(MethodBase method)
+    public static IReadOnlyList<Instruction> ReadAll(MethodBase method) =>
+        InstructionsByMethod.GetValue(method, static method => [.. Decode(method)]);
+
+    private static IEnumerable<Instruction> Decode(MethodBase method)
     {
         var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         var offset = 0;

@@ -13,7 +13,7 @@ internal static class AllCores
     public static int CountFor(IEnumerable<Delegate?> functions)
     {
         var cores = Environment.ProcessorCount;
-        return cores > 1 && functions.OfType<Delegate>().Any(SharedVariables.MayBeChangedBy) ? 1 : cores;
+        return cores > 1 && SharedVariables.MayBeChangedByAny(functions.OfType<Delegate>()) ? 1 : cores;
     }
 
     /// <summary>

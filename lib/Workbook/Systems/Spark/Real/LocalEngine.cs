@@ -25,6 +25,7 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     private static IEnumerable<Delegate?> ListFunctions(SparkJob job, JobBoard board) => board.Stages
         .SelectMany(stage => stage.WalkPipeline(isMaterialized: _ => false))
         .Select(rdd => rdd.Function)
+        .Concat(board.Stages.Select(stage => stage.Shuffle?.Partitioner.Function))
         .Append(job.Function);
 
     public (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job)
