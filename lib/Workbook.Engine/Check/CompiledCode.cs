@@ -67,9 +67,12 @@ internal static class CompiledCode
         return (functions, [.. variables.Distinct()]);
     }
 
-    /// <summary>Such a function does the library's own work, and may wrap one of the reader's.</summary>
-    public static bool IsLibraryLambda(MethodBase method) =>
-        CodePlace.IsLibraryCode(method.DeclaringType) && method.Name.StartsWith('<');
+    /// <summary>
+    /// Whether this is a lambda or a static method of the library. It has no state of its own, but
+    /// it may wrap one of the reader's functions.
+    /// </summary>
+    public static bool IsLibraryFunction(MethodBase method) =>
+        CodePlace.IsLibraryCode(method.DeclaringType) && (method.IsStatic || method.Name.StartsWith('<'));
 
     /// <summary>A cell is a class such as Submission#3. No source can declare that name.</summary>
     public static bool IsCell(Type type) => type.Name.Contains('#');
@@ -95,7 +98,7 @@ internal static class CompiledCode
     private static IEnumerable<Variable> ListVariables(Delegate function)
     {
         var closures = FindClosures(function.Target);
-        var fields = IsLibraryLambda(function.Method)
+        var fields = IsLibraryFunction(function.Method)
             ? closures.Select(closure => closure.GetType()).Where(IsGenerated).SelectMany(type => type.GetFields())
             : FindUses(function.Method).Select(use => use.Used).OfType<FieldInfo>();
         return fields.Distinct().SelectMany(field => field.IsStatic

@@ -36,14 +36,13 @@ internal static class DotNetEffects
     private static readonly string[] Views = ["AlternateLookup", "ArraySegment", "Memory", "Span"];
 
     /// <param name="method">An instance method.</param>
-    /// <param name="receiver">The shared object's type. A struct that is no reference is a copy.</param>
+    /// <param name="receiver">The shared object's type. A struct is a copy, unless this is a reference.</param>
     public static bool MayChangeReceiver(MethodBase method, Type receiver)
     {
-        var type = method.DeclaringType!;
-        if (type.IsValueType && !receiver.IsByRef && !StartsWithAny(type, Views)) return false;
+        if (receiver.IsValueType && !StartsWithAny(receiver, Views)) return false;
 
         // Even in a concurrent dictionary, counts[word]++ loses updates.
-        return StartsWithAny(method, ["set_"]) || !(IsThreadSafe(type) || OnlyReads(method));
+        return StartsWithAny(method, ["set_"]) || !(IsThreadSafe(method.DeclaringType!) || OnlyReads(method));
     }
 
     /// <param name="method">The called method.</param>
@@ -55,7 +54,8 @@ internal static class DotNetEffects
         if (method.DeclaringType == typeof(Interlocked) || method.DeclaringType == typeof(Volatile)) return false;
         if (type.IsByRef) return argument.IsByRef && !parameter.IsIn;
         if (IsOpaqueTo(method, type) || IsThreadSafe(type)) return false;
-        if (type.IsSubclassOf(typeof(Delegate)) || method.Name == "CopyTo") return true;
+        if (type.IsSubclassOf(typeof(Delegate))) return true;
+        if (method.Name == "CopyTo" || parameter.Name == "destination") return true;
 
         // A string's methods, such as Split, take arrays that they only read.
         return !OnlyReads(method) && method.DeclaringType != typeof(string) && parameter.Name != "sourceArray";

@@ -30,7 +30,7 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
     /// <summary>Reads all reachable methods again and again, until it learns nothing new.</summary>
     public bool FindsWrite(IEnumerable<Delegate> functions)
     {
-        foreach (var function in functions.Where(function => !CompiledCode.IsLibraryLambda(function.Method)))
+        foreach (var function in functions.Where(function => !CompiledCode.IsLibraryFunction(function.Method)))
             AddCallback(function.Method, function.Target?.GetType());
 
         var knownFacts = 0;

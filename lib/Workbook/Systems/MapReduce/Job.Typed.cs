@@ -28,7 +28,11 @@ public sealed class Job<TKey, TValue, TResult> : Job
 
     internal Reducer<TKey, TValue, TResult> Reducer { get; }
 
-    internal override Delegate?[] Functions => [Mapper, Combiner, _step.Partitioner, Reducer];
+    internal override Delegate?[] Functions =>
+    [
+        Mapper, Combiner, _step.Partitioner, Reducer,
+        .. KeyCodec.Functions, .. ValueCodec.Functions, .. ResultCodec.Functions,
+    ];
 
     internal Codec<TKey> KeyCodec { get; }
 
