@@ -92,7 +92,7 @@ public sealed class FrozenFileTests : IDisposable
         var shards = Directory.GetFiles(folder, "shard-*.json").Order().Select(file => ReadJson(file)).ToList();
         StoredJson.AssertKept(SortStudents(shards), SortStudents([merged]));
         StoredJson.AssertKept(shards[0]["settings"], merged["settings"]);
-        Assert.True(exitCode == 0, errors);
+        Assert.Equal((0, ""), (exitCode, errors));
         Assert.All(textByTable, table => Assert.Equal(table.Value, File.ReadAllText(table.Key)));
 
         static JsonArray SortStudents(List<JsonNode> files) =>
