@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Workbook.Mutants;
 using Workbook.Mutation;
 
@@ -43,6 +44,46 @@ public sealed class ForkTests : IDisposable
             [$"{Server}, line {line}", $"-         {CountOnce}", "+         _ = voter;"],
             Read().Diff().TrimEnd().Split('\n'));
     }
+
+    [Fact]
+    public void After_an_update_the_diff_still_shows_only_the_readers_lines()
+    {
+        MakeOlder("using Workbook.Sim;\n", "");
+        var line = LineOf(CountOnce);
+        Edit(Server, CountOnce, "_ = voter;");
+        string[] changes = [$"{Server}, line {line}", $"-         {CountOnce}", "+         _ = voter;"];
+
+        var withCellsEdit = Read().And(Server, "_ = voter;", "_ = Self;").Diff().TrimEnd().Split('\n');
+
+        Assert.Equal(changes, Read().Diff().TrimEnd().Split('\n'));
+        Assert.Equal(changes, withCellsEdit[..3]);
+        Assert.Equal(["-         _ = voter;", "+         _ = Self;"], withCellsEdit[5..]);
+    }
+
+    [Fact]
+    public void A_labeled_loop_keeps_its_label_and_is_reached()
+    {
+        const string loop = "search: foreach (var other in _votes) { if (other == voter) break search; }";
+        Edit(Server, CountOnce, $"{loop}\n{CountOnce}");
+
+        var verdict = Read().Judge(10);
+
+        Assert.Equal(Judgment.NoCounterexample, verdict.Kind);
+        Assert.Empty(verdict.UnreachedChanges);
+    }
+
+    [Theory]
+    [InlineData("Bitcoin/Formats/HeaderFile.cs")]
+    [InlineData("Limits/Lesson/Ladder/Rung.cs")]
+    [InlineData("Spark/Apps/Edges/EdgeSeparators.cs")]
+    public void A_file_with_regular_expressions_can_be_changed(string file) =>
+        Assert.Empty(Mutant.Of(file, "using System.Text.RegularExpressions;", "using System.Text.RegularExpressions; ")
+            .Judge(0).Errors);
+
+    [Fact]
+    public void No_system_needs_a_source_generator_which_a_fork_would_lack() => Assert.DoesNotContain(
+        SystemSources.Paths,
+        path => Regex.IsMatch(SystemSources.Read(path)!, @"\[(GeneratedRegex|JsonSerializable|LibraryImport)\b"));
 
     [Fact]
     public void A_change_in_several_files_and_a_new_one_is_judged()

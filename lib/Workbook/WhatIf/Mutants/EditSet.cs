@@ -27,10 +27,11 @@ internal sealed partial record EditSet(string System, Dictionary<string, string>
     /// <summary>The name under which the reader knows a file.</summary>
     public string Locate(string file) => Fork?.Locate(file) ?? file;
 
-    /// <summary>The lines that differ from the library's, file by file.</summary>
+    /// <summary>The changed lines, file by file: first those of the fork, and then a cell's.</summary>
     public IEnumerable<string> DescribeChanges() =>
         from file in _changedFiles.Value
-        from hunk in TextDiff.DescribeHunks(SystemSources.Read(file) ?? "", TextByFile[file])
+        let textBeforeCell = Fork?.Changes.GetValueOrDefault(file) ?? SystemSources.Read(file) ?? ""
+        from hunk in (Fork?.DescribeHunks(file) ?? []).Concat(TextDiff.DescribeHunks(textBeforeCell, TextByFile[file]))
         select $"{file}, {hunk}";
 
     /// <summary>Returns these edits, and one more.</summary>

@@ -13,8 +13,11 @@ namespace Workbook.Bitcoin;
 /// Any 80 bytes would parse, so each header must meet its own target. <see cref="LightClient"/>
 /// checks whether the headers form a chain.
 /// </remarks>
-public static partial class HeaderFile
+public static class HeaderFile
 {
+    private static readonly Regex HexLinePattern =
+        new(@"^(?:(?<height>[0-9]{1,9})[\s,:]+)?(?<headers>(?:[0-9a-fA-F]{160})+)$");
+
     private static readonly TextInput Input = new(TextFiles.CreateError, encodingOption: null);
 
     /// <summary>The headers, in the file's order.</summary>
@@ -69,7 +72,7 @@ public static partial class HeaderFile
             var line = lines.Current.ToString().Trim();
             if (line.Length == 0 || line.StartsWith('#')) continue;
 
-            var match = HexLinePattern().Match(line);
+            var match = HexLinePattern.Match(line);
             if (!match.Success)
                 throw CreateReadError(path, $"line {lines.GetLineNumber()} is not a header");
 
@@ -81,7 +84,4 @@ public static partial class HeaderFile
 
     private static IOException CreateReadError(string path, string reason) => new(
         $"Headers can't be read from {path}, because {reason}; give a plain or gzip file with 80 bytes per header, or with lines of an optional height and 160 hexadecimal digits.");
-
-    [GeneratedRegex(@"^(?:(?<height>[0-9]{1,9})[\s,:]+)?(?<headers>(?:[0-9a-fA-F]{160})+)$")]
-    private static partial Regex HexLinePattern();
 }

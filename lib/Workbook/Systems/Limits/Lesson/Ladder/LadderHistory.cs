@@ -8,13 +8,20 @@ namespace Workbook.Limits;
 /// A history as the reader types it, in the forms that the ladder's checkers need. It holds either
 /// transactions or single operations. Each single operation also counts as a tiny transaction.
 /// </summary>
-internal sealed partial class LadderHistory
+internal sealed class LadderHistory
 {
     private const int MaxClients = 4;
     private const int MaxTurns = 6;
     private const int MaxTextLength = 400;
     private const string SkippedTurn = ".";
     private const string NoValue = "-";
+
+    /// <summary>
+    /// Finds the start of a transaction's steps, such as <c>: r </c> in <c>T1: r x 0</c>.
+    /// </summary>
+    private static readonly Regex TransactionStepPattern = new(@":[ \t]*(r|w|a|read|write|append)[ \t]");
+
+    private static readonly Regex SingleStepPattern = new("^(?<letter>[WR])(?<key>[a-z]+)(?<value>[0-9]+|-)$");
 
     private LadderHistory(TransactionHistory transactions) => Transactions = transactions;
 
@@ -39,7 +46,7 @@ internal sealed partial class LadderHistory
     {
         if (text.Length > MaxTextLength) throw CreateTooLargeError($"{MaxTextLength} letters");
         text = text.Replace('/', '\n');
-        var history = TransactionStepPattern().IsMatch(text) ? ParseTransactions(text) : ParseSessions(text);
+        var history = TransactionStepPattern.IsMatch(text) ? ParseTransactions(text) : ParseSessions(text);
 
         var turnsByClient = history.Transactions.Transactions.CountBy(transaction => transaction.Client).ToDictionary();
         if (turnsByClient.Count > MaxClients) throw CreateTooLargeError($"{MaxClients} clients");
@@ -115,7 +122,7 @@ internal sealed partial class LadderHistory
 
     private static CausalOperation ParseStep(string client, string word)
     {
-        var match = SingleStepPattern().Match(word);
+        var match = SingleStepPattern.Match(word);
         var isWrite = match.Groups["letter"].Value == "W";
         var key = match.Groups["key"].Value;
         var valueText = match.Groups["value"].Value;
@@ -135,13 +142,4 @@ internal sealed partial class LadderHistory
 
     private static FormatException CreateTooLargeError(string limit) =>
         new($"The ladder has room for {limit}: shorten the history, or use “workbook check”.");
-
-    /// <summary>
-    /// Finds the start of a transaction's steps, such as <c>: r </c> in <c>T1: r x 0</c>.
-    /// </summary>
-    [GeneratedRegex(@":[ \t]*(r|w|a|read|write|append)[ \t]")]
-    private static partial Regex TransactionStepPattern();
-
-    [GeneratedRegex("^(?<letter>[WR])(?<key>[a-z]+)(?<value>[0-9]+|-)$")]
-    private static partial Regex SingleStepPattern();
 }

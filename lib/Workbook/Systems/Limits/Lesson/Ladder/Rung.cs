@@ -20,11 +20,14 @@ internal sealed record RungVerdict(bool? Holds, string Reason)
 /// <param name="Example">A system that offers it.</param>
 /// <param name="Definition">The model in one sentence.</param>
 /// <param name="Judge">Asks the checker.</param>
-internal sealed partial record Rung(
+internal sealed record Rung(
     string Name, string Example, string Definition, Func<LadderHistory, RungVerdict> Judge)
 {
     public const string SequentialName = "Sequential";
     public const string SnapshotIsolationName = "Snapshot isolation";
+
+    /// <summary>The checkers write <c>Rxnil</c> where the reader has typed <c>Rx-</c>.</summary>
+    private static readonly Regex EmptyReadPattern = new(@"\b(R[a-z]+)nil\b");
 
     /// <summary>Whether the next model is at the same height: neither implies the other.</summary>
     public bool IsBesideNext { get; private init; }
@@ -104,7 +107,7 @@ internal sealed partial record Rung(
         IReadOnlyList<Operation> clashingOperations)
     {
         var explanation = verdict == Verdict.Yes ? $"This order works: {string.Join(", ", order)}." : reason;
-        return new(ToBoolean(verdict), EmptyReadPattern().Replace(explanation, "$1-"))
+        return new(ToBoolean(verdict), EmptyReadPattern.Replace(explanation, "$1-"))
         {
             Order = FindIndexes(history.Operations!.Operations, order, IdOf),
             ClashingSteps = FindIndexes(history.Operations.Operations, clashingOperations, IdOf),
@@ -149,8 +152,4 @@ internal sealed partial record Rung(
         var indexesById = items.Index().ToLookup(entry => idOf(entry.Item), entry => entry.Index);
         return [.. subset.SelectMany(item => indexesById[idOf(item)])];
     }
-
-    /// <summary>The checkers write <c>Rxnil</c> where the reader has typed <c>Rx-</c>.</summary>
-    [GeneratedRegex(@"\b(R[a-z]+)nil\b")]
-    private static partial Regex EmptyReadPattern();
 }

@@ -14,6 +14,13 @@ internal static class EdgeHeader
         ("startid", "endid"), ("node1", "node2"), ("id1", "id2"),
     ];
 
+    /// <summary>Columns such as ValidFrom and ValidTo hold no pages.</summary>
+    private static readonly Regex PeriodOfTime = new("date|time|year|valid");
+
+    private static readonly Regex Time = new(@"^((19|20)\d\d$|\d+[-/:]\d[-+.:/ \dTZ]*$|\d\d?\.\d\d?\.\d{4})");
+
+    private static readonly Regex Numeric = new(@"^[-+.]*\d[-+.,:/ \deETZ]*$");
+
     /// <summary>Whether a row is a header that names the ends of the links in the rows below it.</summary>
     public static bool NamesEnds(string[] row, IEnumerable<string[]> rowsBelow)
     {
@@ -77,11 +84,4 @@ internal static class EdgeHeader
     private static string Simplify(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
 
     private static string RemoveDigits(string name) => string.Concat(name.Where(letter => !char.IsDigit(letter)));
-
-    /// <summary>Columns such as ValidFrom and ValidTo hold no pages.</summary>
-    private static readonly Regex PeriodOfTime = new("date|time|year|valid");
-
-    private static readonly Regex Time = new(@"^((19|20)\d\d$|\d+[-/:]\d[-+.:/ \dTZ]*$|\d\d?\.\d\d?\.\d{4})");
-
-    private static readonly Regex Numeric = new(@"^[-+.]*\d[-+.,:/ \deETZ]*$");
 }

@@ -19,6 +19,11 @@ internal static class EdgeSeparators
     private const string QuotedPattern = "\"[^\"]*\"";
     private const char UnitSeparator = '\u001F';
 
+    private static readonly Regex AnyArrow = new(ArrowPattern);
+    private static readonly Regex QuotedName = new(QuotedPattern);
+    private static readonly Regex QuotedNameOrArrow = new($"{QuotedPattern}|{ArrowPattern}");
+    private static readonly Regex RowOfNumbers = new(@"^\d+\s+\d+(\s[-+.,eE\d\s]*)?$");
+
     /// <summary>The first separator that most of the lines have, outside of quotes.</summary>
     public static char Find(IEnumerable<string> sample)
     {
@@ -56,12 +61,4 @@ internal static class EdgeSeparators
         separator switch { ' ' => "white space", '\t' => "tabs", Arrow => "arrows", _ => ToLiteral(separator) };
 
     private static string FindArrow(string row) => AnyArrow.Match(QuotedName.Replace(row, "name")).Value;
-
-    private static readonly Regex AnyArrow = new(ArrowPattern);
-
-    private static readonly Regex QuotedName = new(QuotedPattern);
-
-    private static readonly Regex QuotedNameOrArrow = new($"{QuotedPattern}|{ArrowPattern}");
-
-    private static readonly Regex RowOfNumbers = new(@"^\d+\s+\d+(\s[-+.,eE\d\s]*)?$");
 }
