@@ -39,17 +39,14 @@ internal static class ForkTexts
             <ImplicitUsings>enable</ImplicitUsings>
             <Nullable>annotations</Nullable>
             <AllowUnsafeBlocks>true</AllowUnsafeBlocks>
-            <PathFile>$(MSBuildThisFileDirectory){ProjectTexts.LibraryPathFile}</PathFile>
-            <Library Condition="Exists('$(PathFile)')">$([System.IO.File]::ReadAllText('$(PathFile)').Trim())</Library>
+        {ProjectTexts.LibraryProperties}
           </PropertyGroup>
           <ItemGroup Condition="Exists('$(Library)/Workbook.dll')">
             <Reference Include="$(Library)/Workbook.dll;$(Library)/Workbook.Engine.dll" Private="false" />
             <Reference Include="$(Library)/NBitcoin*.dll;$(Library)/Nethereum*.dll" Private="false" />
             <Reference Include="$(Library)/Plotly*.dll;$(Library)/DynamicObj.dll;$(Library)/FSharp.Core.dll" Private="false" />
           </ItemGroup>
-          <Target Name="RequireLibrary" BeforeTargets="PrepareForBuild" Condition="!Exists('$(Library)/Workbook.dll')">
-            <Error Text="The workbook's library has moved, or is on another computer: run `workbook fork {system} &quot;$(MSBuildProjectDirectory)&quot;` again, which keeps your code." />
-          </Target>
+        {ProjectTexts.WriteLibraryCheck($"fork {system}")}
         </Project>
 
         """;
