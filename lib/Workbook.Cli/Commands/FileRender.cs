@@ -1,5 +1,4 @@
 using Workbook.Cli.Tool;
-using Workbook.Draw;
 using Workbook.Files;
 using Workbook.Kernel.Notebooks;
 using Workbook.Kernel.Running;
@@ -92,8 +91,9 @@ internal static class FileRender
             Console.WriteLine(RenderScreen.Sanitize(outcome));
         }
 
-        var cells = Words.Count(results.Sum(result => result.Notebook.Cells), "cell");
-        var failed = results.Sum(result => result.Failed);
-        Console.WriteLine($"{Words.Count(results.Count, "notebook")}, {cells}, {failed} failed");
+        var cells = results.Sum(result => result.Notebook.Cells);
+        var failures = results.Sum(result => result.Notebook.Failures.Count);
+        var strictWarnings = results.Sum(result => result.Failed) - failures;
+        Console.WriteLine(RenderResult.Summarize(results.Count, cells, failures, strictWarnings));
     }
 }

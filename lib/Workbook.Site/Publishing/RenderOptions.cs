@@ -172,8 +172,14 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     public int Failed => Failures.Count + (IsStrict ? Warnings.Count : 0);
 
     /// <summary>The last line of a render: <c>2 notebooks, 61 cells, 0 failed</c>.</summary>
-    public string Summary =>
-        $"{Words.Count(NotebookCount, "notebook")}, {Words.Count(CellCount, "cell")}, {Failed} failed";
+    public string Summary => Summarize(NotebookCount, CellCount, Failures.Count, Failed - Failures.Count);
 
     private int CellCount => Notebooks.Sum(notebook => notebook.Cells);
+
+    /// <summary>The last line of any render. It counts warnings only if they fail the render.</summary>
+    internal static string Summarize(int notebooks, int cells, int failures, int strictWarnings)
+    {
+        var summary = $"{Words.Count(notebooks, "notebook")}, {Words.Count(cells, "cell")}, {failures} failed";
+        return strictWarnings == 0 ? summary : $"{summary}; --strict fails on {Words.Count(strictWarnings, "warning")}";
+    }
 }

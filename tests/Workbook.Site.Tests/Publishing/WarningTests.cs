@@ -29,6 +29,8 @@ public sealed class WarningTests : IDisposable
 
         Assert.Equal((3, 0), (offline.Warnings.Count, offline.Failed));
         Assert.Equal(3, strict.Failed);
+        Assert.EndsWith(", 0 failed", offline.Summary);
+        Assert.EndsWith(", 0 failed; --strict fails on 3 warnings", strict.Summary);
         Assert.Equal(0, online.Failed);
         Assert.Single(Directory.GetFiles(Path.Combine(_repository.Site, "assets"), "mathjax*"));
     }

@@ -91,6 +91,17 @@ public sealed class PageFileTests : IDisposable
         Assert.Equal(!isStrict, File.ReadAllText(result.Page).Contains("Plugh"));
     }
 
+    [Fact, Slow]
+    public async Task A_strict_render_does_not_call_a_warning_a_failure()
+    {
+        _folder.Write("x.md", "![picture](missing.png)");
+
+        var (exitCode, output, _) = await Running.CommandLine.RunAsync(_folder.Root, "render", "x.md", "--strict");
+
+        Assert.Equal(1, exitCode);
+        Assert.EndsWith("1 notebook, 0 cells, 0 failed; --strict fails on 1 warning", output.TrimEnd());
+    }
+
     [Theory]
     [InlineData("broken.ipynb", "{")]
     [InlineData("empty.dib", "")]
