@@ -43,7 +43,7 @@ internal sealed partial class OutputReader(
     private OutputBlock Read(IReadOnlyDictionary<string, string> data)
     {
         var plainText = data.GetValueOrDefault("text/plain");
-        if (data.TryGetValue("application/vnd.plotly.v1+json", out var json) && PlotlyJson.Read(json) is { } figure)
+        if (data.TryGetValue(PlotlyJson.MimeType, out var json) && PlotlyJson.Read(json) is { } figure)
             return new FigureOutput(
                 ids.Allocate("figure"),
                 figure.Json,

@@ -9,6 +9,9 @@ internal readonly record struct PlotlyFigure(string Json, int Height, bool IsAni
 /// <summary>Reads from a figure's JSON what the page must know before any script has run.</summary>
 internal static class PlotlyJson
 {
+    /// <summary>The engine has this name, too, but a cell's host must not depend on the engine.</summary>
+    public const string MimeType = "application/vnd.plotly.v1+json";
+
     /// <summary>Plotly's own height for a figure that names none, in pixels.</summary>
     private const int DefaultHeight = 450;
 

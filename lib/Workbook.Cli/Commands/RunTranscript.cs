@@ -155,7 +155,7 @@ internal sealed class RunTranscript(IAnsiConsole console, Notebook notebook, Pri
     }
 
     private static IRenderable? DrawChart(DisplayOutput display) =>
-        display.Data.TryGetValue(Draw.MimeTypes.Plotly, out var json) ? TerminalChart.Draw(json) : null;
+        display.Data.TryGetValue(PlotlyJson.MimeType, out var json) ? TerminalChart.Draw(json) : null;
 
     /// <summary>The library's table, if its cells must wrap to fit; otherwise null.</summary>
     private Rows? DrawWideTable(DisplayOutput display)

@@ -21,13 +21,13 @@ internal static class EditorFigures
         // libraries give only the figure's JSON, so they need all of the HTML.
         if (html.Contains("window.workbookPlotly", StringComparison.Ordinal))
             html = $"<script>{FigureHtml.LoaderScript}</script>{html}";
-        else if (forms.TryGetValue(MimeTypes.Plotly, out var json) && PlotlyJson.Read(json) is { } figure)
+        else if (forms.TryGetValue(PlotlyJson.MimeType, out var json) && PlotlyJson.Read(json) is { } figure)
             html = FigureHtml.Of(figure.Json, forms.GetValueOrDefault(MimeTypes.Plain, "A figure."));
         else
             return forms;
 
         // Remove the JSON form. An editor would prefer it to our HTML, and the figure would then
         // ignore the editor's theme.
-        return new(forms.Where(form => form.Key != MimeTypes.Plotly)) { [HtmlMimeType] = html };
+        return new(forms.Where(form => form.Key != PlotlyJson.MimeType)) { [HtmlMimeType] = html };
     }
 }

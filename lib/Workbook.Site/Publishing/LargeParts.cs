@@ -5,7 +5,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Workbook.Cells;
-using Workbook.Draw;
 using Workbook.Files;
 using Workbook.Kernel.Notebooks;
 
@@ -116,7 +115,7 @@ internal sealed class LargeParts
         LargeBuffers.MakeRoomFor(text.Length);
         if (mimeType == "text/html" || mimeType.StartsWith("image/", StringComparison.Ordinal))
             return TakeBase64From(text);
-        if (mimeType != MimeTypes.Plotly || PlotlyJson.Read(text) is not { } figure) return text;
+        if (mimeType != PlotlyJson.MimeType || PlotlyJson.Read(text) is not { } figure) return text;
 
         // The layout reads a figure's height, and whether it has frames.
         var frames = figure.IsAnimated ? "[{}]" : "[]";

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Workbook.Cells;
 using Workbook.Downloads;
 using Workbook.Draw;
 using Xunit;
@@ -16,4 +17,8 @@ public sealed class PlotlyPinTests
         Assert.Equal(FigureHtml.Integrity, $"sha384-{Convert.ToBase64String(SHA384.HashData(script))}");
         Assert.Equal(PlotlyScript.Bytes, script.Length);
     }
+
+    [Fact]
+    public void The_cells_read_the_MIME_type_that_the_engine_writes() =>
+        Assert.Equal(MimeTypes.Plotly, PlotlyJson.MimeType);
 }

@@ -1,6 +1,5 @@
 using System.Text;
 using Workbook.Cells;
-using Workbook.Draw;
 
 namespace Workbook.Kernel.Running.Host;
 
@@ -130,7 +129,7 @@ internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input, Wo
     private bool TryAdmitValue(long id, Dictionary<string, string> data)
     {
         // A figure's HTML repeats all its data, and only an editor may need that form.
-        var isHugeFigure = data.GetValueOrDefault(MimeTypes.Plotly)?.Length > MaxRepeatedFigureLength;
+        var isHugeFigure = data.GetValueOrDefault(PlotlyJson.MimeType)?.Length > MaxRepeatedFigureLength;
         if (isHugeFigure && !allSinks.Settings.IsForEditor) data.Remove("text/html");
 
         var bytes = DisplayAllowance.BytesOf(data);

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Workbook.Cells;
-using Workbook.Draw;
 using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
@@ -79,7 +78,7 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
                 var figure = plotCell?.Figures.First();
                 yield return new CourseFact(kind, cell.ElementId, plotCell?.ElementId, display[kind])
                 {
-                    Drawing = figure?.GetValueOrDefault(MimeTypes.Plotly),
+                    Drawing = figure?.GetValueOrDefault(PlotlyJson.MimeType),
                     DrawingInWords = figure?.GetValueOrDefault("text/plain") ?? "",
                 };
             }

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using Workbook.Cells;
-using Workbook.Draw;
 using Workbook.Kernel.Notebooks;
 using Workbook.Kernel.Sources;
 
@@ -53,7 +52,7 @@ public static partial class LectureReader
 
     /// <summary>Whether a value that was shown is drawn with plotly.js.</summary>
     internal static bool HasFigure(IReadOnlyDictionary<string, string> display) =>
-        display.ContainsKey(MimeTypes.Plotly)
+        display.ContainsKey(PlotlyJson.MimeType)
             || display.GetValueOrDefault("text/html", "").Contains("Plotly", StringComparison.Ordinal);
 
     /// <summary>The card of a notebook that could not be read or run at all.</summary>
