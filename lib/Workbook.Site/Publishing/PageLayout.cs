@@ -28,7 +28,7 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
         var usesGlossary = Course.IsFromWorkbook(notebook.Path) && !Course.IsGuide(notebook.Path);
         var words = usesGlossary ? _words.Value : null;
         var page = LectureReader.CreatePage(card, notebook, run, ListLectureNames(site), _links, words, Course);
-        var files = new CellFiles(Course, notebook);
+        var files = new CellFiles(new FileListing(Course), notebook);
         var pack = files.NeedsOwnPack ? CellFiles.OwnPack : "";
         var plan = page.Plan! with
         {

@@ -86,16 +86,18 @@ public sealed class SiteRenderer
             program = earlySite?.AddProgramAsync(FindProgramAsync, cancellation.Token)
                 ?? Task.Run(() => FindProgramAsync(cancellation.Token), CancellationToken.None);
             var lectures = await courseRun.RunAsync(_options, _durations, earlySite, progress, cancellationToken);
+            var listing = new FileListing(_course);
             if (stamp.ReadLinkedFilesIfCurrent(lectures, pageWriter.Texts) is { } linkedFiles)
             {
-                var unchangedResult = CreateResult(folder, courseRun, lectures, requestedFiles, scriptWarnings: []);
-                return AddPublishedFiles(unchangedResult with { LinkedFiles = linkedFiles }, sources: []);
+                var unchangedResult =
+                    CreateResult(folder, courseRun, listing, lectures, requestedFiles, scriptWarnings: []);
+                return AddPublishedFiles(unchangedResult with { LinkedFiles = linkedFiles }, listing, sources: []);
             }
 
             if (!program.IsCompleted && RunsCells && _program.NeedsBuild)
                 progress?.Report(CreateBuildProgress(courseRun.CountedFiles.Count));
             var scripts = new SiteScripts(await miniSearch, await program);
-            var writer = new SiteWriter(folder, pageWriter, scripts);
+            var writer = new SiteWriter(folder, pageWriter, scripts, listing);
             lectures = await writer.WriteAsync(lectures, cancellationToken);
             var scriptWarnings = DescribeMissingScripts(scripts);
             if (writer.HasFormula)
@@ -106,7 +108,7 @@ public sealed class SiteRenderer
                         DescribeMissingScript("MathJax", "formulas appear as TeX while a reader is offline"));
             }
 
-            var result = CreateResult(folder, courseRun, lectures, requestedFiles, scriptWarnings) with
+            var result = CreateResult(folder, courseRun, listing, lectures, requestedFiles, scriptWarnings) with
             {
                 WhyNoRunner = scripts.Program.Problem,
                 LinkedFiles = writer.Links.Files,
@@ -124,7 +126,7 @@ public sealed class SiteRenderer
             if (result.Failed == 0 && scriptWarnings.Count == 0 && writer.IsFlawless && sources.Count == 0)
                 stamp.Save(lectures, pageWriter.Texts, result.LinkedFiles);
             _cache.DeleteUnused();
-            return AddPublishedFiles(result, sources);
+            return AddPublishedFiles(result, listing, sources);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -227,18 +229,20 @@ public sealed class SiteRenderer
                 + $"`workbook render {ShellWords.Quote(Path.GetRelativePath(".", unlistedFile))}`.");
     }
 
-    private RenderResult AddPublishedFiles(RenderResult result, IEnumerable<string> sources) =>
-        result with { PublishedFiles = [.. SiteLinks.ListPublishedFiles(_course, result.Site, sources)] };
+    private static RenderResult AddPublishedFiles(
+        RenderResult result, FileListing listing, IEnumerable<string> sources) =>
+        result with { PublishedFiles = [.. SiteLinks.ListPublishedFiles(listing, result.Site, sources)] };
 
     private RenderResult CreateResult(
         SiteFolder folder,
         CourseRun courseRun,
+        FileListing listing,
         IReadOnlyList<RenderedLecture> lectures,
         string[] requestedFiles,
         IReadOnlyList<string> scriptWarnings)
     {
         var requestedLectures = lectures.Where(lecture => requestedFiles.Contains(lecture.File));
-        var cellFiles = CellFiles.ReadAll(folder.Staging, _course);
+        var cellFiles = CellFiles.ReadAll(folder.Staging, listing);
         return new RenderResult(folder.Path, [.. requestedLectures.Select(lecture => lecture.Result)])
         {
             Warnings =
@@ -253,7 +257,7 @@ public sealed class SiteRenderer
             Notes =
             [
                 .. _course.Notes,
-                .. FileWarning.Summarize(ListedFiles.DescribeSkips(_course)),
+                .. FileWarning.Summarize(ListedFiles.DescribeSkips(_course, listing.Listed)),
                 .. cellFiles.SelectMany(files => files.Notes),
                 .. _course.Policy.DescribeWithheld(lectures.Sum(lecture => lecture.WithheldSolutions)),
             ],

@@ -13,7 +13,8 @@ internal sealed record SiteScripts(string? MiniSearch, PublishedProgram Program)
 /// <param name="folder">The folder.</param>
 /// <param name="writer">Writes single pages there.</param>
 /// <param name="scripts">The third-party scripts.</param>
-internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScripts scripts)
+/// <param name="listing">The course's files, after all notebooks have run.</param>
+internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScripts scripts, FileListing listing)
 {
     private readonly Lazy<ILookup<string, SearchRecord>> _oldSearchRecords =
         new(() => SearchIndex.Read(Path.Combine(folder.Path, SearchIndex.File)).ToLookup(record => record.Page));
@@ -98,7 +99,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         if (scripts.Program.Folder is { } programFolder)
         {
             addresses = await RunScripts.WriteAsync(
-                folder.Staging, programFolder, writer.Layout.Course, writer.Cache, cancellationToken);
+                folder.Staging, programFolder, listing, writer.Cache, cancellationToken);
         }
 
         return [.. addresses, .. RunScripts.WriteCodeMirror(folder.Staging, scripts.Program)];

@@ -94,9 +94,23 @@ public sealed class CellFilesTests : IDisposable
         var course = ReadCourse("");
         Cell[] cells = [Code("a", "1"), Code("b", ""), Code("c", "Open(\"a.txt\")"), Code("d", "2"), Code("e", "3")];
 
-        var files = new CellFiles(course, new Notebook(Path.Combine(course.Root, "week.ipynb"), cells));
+        var files = new CellFiles(new(course), new Notebook(Path.Combine(course.Root, "week.ipynb"), cells));
 
         Assert.Equal([1, 3], files.FindCellsLackingFiles([[], [], [0], [1]]));
+    }
+
+    [Fact]
+    public void The_folder_is_listed_only_once_for_a_notebook()
+    {
+        _workbook.Write("clean/course.yml", "");
+        var course = new CourseFile(new Course(Path.Combine(_workbook.Root, "clean"), _workbook.Root), []).Read();
+        var files = FindFiles(course, "File.Exists(Console.ReadLine())");
+        Assert.Empty(files.FindCellsLackingFiles([[]]));
+
+        _workbook.Write("clean/new.txt", "text");
+
+        Assert.Empty(files.FindCellsLackingFiles([[]]));
+        Assert.Single(FindFiles(course, "File.Exists(Console.ReadLine())").FindCellsLackingFiles([[]]));
     }
 
     private Course ReadCourse(string yaml)
@@ -106,8 +120,8 @@ public sealed class CellFilesTests : IDisposable
     }
 
     private static string ListData(Course course, string code) =>
-        string.Join(' ', CellFiles.ListOwnData(course, [FindFiles(course, code)]).Select(course.LabelOf));
+        string.Join(' ', CellFiles.ListOwnData(new(course), [FindFiles(course, code)]).Select(course.LabelOf));
 
     private static CellFiles FindFiles(Course course, string code) =>
-        new(course, new Notebook(Path.Combine(course.Root, "week.ipynb"), [Code("a", code)]));
+        new(new FileListing(course), new Notebook(Path.Combine(course.Root, "week.ipynb"), [Code("a", code)]));
 }

@@ -114,7 +114,7 @@ public sealed class RunScriptsTests : IDisposable
         return RunScripts.WriteAsync(
             Path.Combine(_root.Path, site),
             Path.Combine(_root.Path, "program"),
-            new Course(_root.Path, _root.Path) { Parts = [new("", "", [page])], FilePatterns = ["../*/**"] },
+            new(new Course(_root.Path, _root.Path) { Parts = [new("", "", [page])], FilePatterns = ["../*/**"] }),
             cache,
             TestContext.Current.CancellationToken);
     }
