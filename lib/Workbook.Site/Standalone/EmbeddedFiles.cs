@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Unicode;
 using Microsoft.AspNetCore.StaticFiles;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
@@ -19,6 +21,7 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
 
     private readonly SortedDictionary<string, string> _addressesByName = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _linkedPages = new(StringComparer.Ordinal);
+    private readonly List<FileWarning> _warnings = [];
     private long _byteCount;
 
     /// <summary>The files that the page holds, from the notebook's folder on.</summary>
@@ -27,27 +30,45 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
     /// <summary>The other pages that it names. Their links have become plain text.</summary>
     public IReadOnlyCollection<string> LinkedPages => _linkedPages;
 
+    /// <summary>The broken links inside the style sheets and frames that it holds.</summary>
+    public IReadOnlyList<FileWarning> Warnings => _warnings;
+
     /// <inheritdoc cref="ResolvePath"/>
-    public PageLink Resolve(string url, string path, string fragment)
+    public PageLink Resolve(string url, string path, string fragment, bool isFrame)
+    {
+        var link = ResolveFrom(course.Root, url, path, fragment, isFrame);
+        return link with { Href = largeParts?.TakeBase64From(link.Href) ?? link.Href };
+    }
+
+    private static bool IsHtml(string file) => Path.GetExtension(file).ToLowerInvariant() is ".html" or ".htm";
+
+    /// <summary>The HTML that a tool has made of a text may show all that a page withholds.</summary>
+    private static bool IsExport(string file) => IsHtml(file) && File.Exists(file)
+        && Directory.EnumerateFiles(Path.GetDirectoryName(file)!, $"{Path.GetFileNameWithoutExtension(file)}.*")
+            .Any(CourseFolder.IsText);
+
+    private PageLink ResolveFrom(string folder, string url, string path, string fragment, bool isFrame)
     {
         if (path.Any(char.IsControl)) return new(url, Href: "", Problem: "names no file; correct it");
 
-        var file = Path.GetFullPath(Path.Join(course.Root, path.Replace('\\', '/')));
+        var file = Path.GetFullPath(Path.Join(folder, path.Replace('\\', '/')));
+        if (isFrame && (CourseFolder.IsText(file) || IsExport(file)))
+            return new(url, Href: "", Problem: "leads to a page, which a single file can't show; make a course");
         if (file == notebook) return new(url, fragment.Length > 0 ? fragment : "#top");
 
-        var name = Course.GetRelativePath(course.Root, file);
-        if (_addressesByName.TryGetValue(name, out var address)) return new(url, address + fragment, name);
-
         // The rules apply only on the way down, so the notebook's own folders may have any name.
+        var name = Course.GetRelativePath(course.Root, file);
         var steps = name.Split('/').ToLookup(segment => segment == "..");
         var top = Path.GetFullPath(Path.Join([course.Root, .. steps[true]]));
         var pathFromTop = string.Join('/', steps[false]);
-        var isPage = CourseFolder.IsText(file) || Path.GetExtension(file).ToLowerInvariant() is ".html" or ".htm";
+        var isPage = CourseFolder.IsText(file) || (IsHtml(file) && !isFrame);
         if (isPage || PageLinks.HasSourcePage(pathFromTop) || Directory.Exists(file))
         {
             _linkedPages.Add(name);
             return new(url, PageLinks.LeftOutHref);
         }
+
+        if (_addressesByName.TryGetValue(name, out var address)) return new(url, address + fragment, name);
 
         var publicPath = course.Policy.AuthorPrefix + pathFromTop;
         var problem = SiteLinks.FindPublishProblem(course with { Root = top }, publicPath);
@@ -77,10 +98,33 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
         if (!new FileExtensionContentTypeProvider().TryGetContentType(file, out var type))
             type = "application/octet-stream";
 
+        if (type is "text/css" or "text/html")
+        {
+            // A file may name itself, even by way of others.
+            _addressesByName[name] = PageLinks.LeftOutHref;
+            // Latin-1 keeps every byte of a text in any other encoding.
+            var isUtf8 = Utf8.IsValid(bytes);
+            var encoding = isUtf8 ? Encoding.UTF8 : Encoding.Latin1;
+            bytes = encoding.GetBytes(EmbedNamedFiles(encoding.GetString(bytes), file, name));
+            if (isUtf8) type += ";charset=utf-8";
+        }
+
         // With the name, embedded-files.js lets a reader save the file.
         var start = $"data:{type};name={Uri.EscapeDataString(Path.GetFileName(file))};base64,";
-        var content = Convert.ToBase64String(bytes);
-        _addressesByName[name] = start + (largeParts?.TakeBase64From(content) ?? content);
+        _addressesByName[name] = start + Convert.ToBase64String(bytes);
         return new(url, _addressesByName[name] + fragment, name);
+    }
+
+    /// <summary>A style sheet or a frame has no folder any more, so it must hold its own files.</summary>
+    private string EmbedNamedFiles(string text, string file, string name)
+    {
+        var folder = Path.GetDirectoryName(file)!;
+        var links = new PageLinks(new HashSet<string>())
+        {
+            Resolver = (url, path, fragment, isFrame) => ResolveFrom(folder, url, path, fragment, isFrame),
+        };
+        var rewritten = IsHtml(file) ? OutputLinks.Rewrite(text, links) : HtmlTag.RewriteCss(text, links.Rewrite);
+        _warnings.AddRange(from link in links.All where link.Problem is not null select link.Warn(name, link.Problem!));
+        return rewritten;
     }
 }

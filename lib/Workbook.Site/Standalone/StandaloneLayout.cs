@@ -57,7 +57,7 @@ internal sealed partial class StandaloneLayout(Course course, ScriptStore script
         });
 
         var label = course.LabelOf(notebook.Path);
-        List<string> warnings = [.. CheckLinks(page.Links, label, ref html)];
+        List<string> warnings = [.. CheckLinks(page.Links, label, ref html), .. FileWarning.Summarize(files.Warnings)];
         if (page.HasFormula && mathJax is null)
         {
             warnings.Add($"{label}: its formulas appear as TeX, because MathJax could not be fetched "

@@ -64,6 +64,19 @@ public sealed class OutputLinksTests : IDisposable
     }
 
     [Theory]
+    [InlineData("latest", "Plotly.relayout('a', {});\n")]
+    [InlineData("3.0.1", "")]
+    public async Task A_chart_with_an_authors_own_code_or_version_keeps_its_plotly(string version, string code)
+    {
+        var html = $"<script src=\"https://cdn.plot.ly/plotly-{version}.min.js\"></script>"
+            + $"<script>var data = [];\nvar layout = {{}};\nPlotly.newPlot('a', data, layout);\n{code}</script>";
+
+        await ShowAsync("text/html", html);
+
+        Assert.Contains(html, File.ReadAllText(_course.Page));
+    }
+
+    [Theory]
     [InlineData("a<b", "$$a<b$$")]
     [InlineData("$$x^2$$", "$$x^2$$")]
     [InlineData(@"so \(x\)", @"so \(x\)")]

@@ -25,11 +25,7 @@ internal sealed partial class NotebookFolder : IDisposable
     public List<string> SetAsideReports { get; } = [];
 
     /// <summary>A page's text, followed by all that it holds as Base64, unpacked.</summary>
-    public static string ReadEverything(string page)
-    {
-        var html = File.ReadAllText(page);
-        return html + string.Concat(Base64Regex().Matches(html).Select(Decode));
-    }
+    public static string ReadEverything(string page) => Unpack(File.ReadAllText(page));
 
     public string PathOf(string name) => Path.GetFullPath(name, Root);
 
@@ -63,6 +59,9 @@ internal sealed partial class NotebookFolder : IDisposable
         _home.Dispose();
     }
 
+    private static string Unpack(string text) =>
+        text + string.Concat(Base64Regex().Matches(text).Select(Decode).Select(Unpack));
+
     private static string Decode(Match match)
     {
         var bytes = Convert.FromBase64String(match.Value);
@@ -72,6 +71,6 @@ internal sealed partial class NotebookFolder : IDisposable
         return reader.ReadToEnd();
     }
 
-    [GeneratedRegex("""(?<=;base64,|data-file="[^"]*">)[A-Za-z0-9+/]{4,}=*(?=["<)#])""")]
+    [GeneratedRegex("""(?<=;base64,|data-file="[^"]*">)[A-Za-z0-9+/]{4,}=*(?=["'<)#])""")]
     private static partial Regex Base64Regex();
 }

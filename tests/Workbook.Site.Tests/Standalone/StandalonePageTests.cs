@@ -90,6 +90,7 @@ public sealed class StandalonePageTests : IDisposable
     [Theory]
     [InlineData("<img src=\"a.png\">")]
     [InlineData("<p style='background: url(a.png)'></p>")]
+    [InlineData("<style>p { background: url(a.png) }</style>")]
     [InlineData("<!--later--><img src=\"a.png\"><!--/later-->")]
     public async Task An_output_holds_its_large_picture_but_no_absolute_path(string html)
     {
@@ -100,6 +101,51 @@ public sealed class StandalonePageTests : IDisposable
 
         Assert.Equal(["a.png"], result.EmbeddedFiles);
         Assert.Contains(Convert.ToBase64String(picture), ReadEverything(result.Page));
+        Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
+    [Theory]
+    [InlineData("<style>p { background: url('look/a (1).png') }</style>", "look/a (1).png")]
+    [InlineData("<STYLE media='all'>@import 'look/a.css';</STYLE>", "look/a (1).png", "look/a.css")]
+    [InlineData("<link rel='stylesheet' href='look/a.css'>", "look/a (1).png", "look/a.css")]
+    [InlineData("<iframe src='look/a.html'></iframe>", "look/a (1).png", "look/a.css", "look/a.html")]
+    public async Task A_style_or_a_frame_brings_the_files_that_it_names(string html, params string[] expected)
+    {
+        _folder.Write("look/a (1).png", "Plugh");
+        _folder.Write("look/key.png", Secret);
+        _folder.Write("look/a.html", "<link rel=stylesheet href=a.css><a href=#end>End</a><!-- <img src=key.png> -->");
+        _folder.Write("look/a.css", """
+            @import url(a.css);
+            /* p { background: url(key.png) } */
+            p { content: "url(key.png)"; fill: url(#a); mask: url(https://example.org/a.svg) }
+            p { background: URL( "a (1).png?v=2" ) }
+            """);
+        _folder.Results.Add(Ran("a", Shown(("text/html", html))));
+
+        foreach (var cell in (Cell[])[Text(html), Code("a", "1")])
+        {
+            var result = await _folder.RenderAsync(_folder.Write("mine.ipynb", cell));
+
+            Assert.Equal(expected, result.EmbeddedFiles);
+            Assert.Empty(result.Warnings.Concat(result.Notes));
+            Assert.Contains("Plugh", ReadEverything(result.Page));
+        }
+    }
+
+    [Theory]
+    [InlineData("<style>p { background: url(missing.png) }</style>", "missing.png")]
+    [InlineData("<link rel='stylesheet' href='look/a.css'>", "look/a.css: the link “../_key.png”")]
+    [InlineData("<iframe src='_key.html'></iframe>", "_key.html")]
+    [InlineData("<iframe src='exam.html'></iframe>", "exam.html")]
+    [InlineData("<iframe src='exam.md'></iframe>", "exam.md")]
+    public async Task A_style_or_a_frame_that_loses_a_file_gets_a_warning(string html, string expected)
+    {
+        foreach (var name in (string[])["_key.png", "_key.html", "exam.md", "exam.html"]) _folder.Write(name, Secret);
+        _folder.Write("look/a.css", "p { background: url(../_key.png) }");
+
+        var result = await _folder.RenderAsync(_folder.Write("mine.md", html));
+
+        Assert.Contains(expected, Assert.Single(result.Warnings));
         Assert.DoesNotContain(Secret, ReadEverything(result.Page));
     }
 

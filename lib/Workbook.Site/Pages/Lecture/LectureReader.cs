@@ -108,7 +108,7 @@ public static partial class LectureReader
         var outputs = new OutputReader(
             ids,
             text => markdown.ToHtml(text, isOutput: true),
-            html => sharedParts.ExtractFrom(OutputLinks.Rewrite(html, links)));
+            html => sharedParts.ExtractFrom(OutputLinks.Rewrite(ChartHtml.UseOwnPlotly(html), links)));
 
         var cellsToRun = notebook.ListCellsToRun();
         var codeCells = notebook.Cells.Where(cell => cell.IsFilledCode).ToList();

@@ -16,7 +16,7 @@ internal static partial class OutputLinks
     private const string WrittenPrefix = "data-written-";
 
     public static string Rewrite(string html, PageLinks links) => PossibleLinkRegex().IsMatch(html)
-        ? PageLinks.Unlink(HtmlTag.Replace(html, "=", tag => RewriteTag(tag, links)))
+        ? links.RewriteStyles(PageLinks.Unlink(HtmlTag.Replace(html, "=", tag => RewriteTag(tag, links))))
         : html;
 
     /// <summary>Null if the tag has no local address.</summary>
@@ -43,7 +43,7 @@ internal static partial class OutputLinks
             if (address.Length == 0 || (address[0] == '#' && element != "a")) return address;
             if (OtherSchemeRegex().IsMatch(address)) return address;
 
-            var rewritten = links.Rewrite(address);
+            var rewritten = links.Rewrite(address, element);
             isRefused |= rewritten.Length == 0;
             return rewritten;
         }
@@ -51,8 +51,11 @@ internal static partial class OutputLinks
 
     /// <summary>Most outputs have no local address, and need not be parsed.</summary>
     [GeneratedRegex(
-        """<a\s|[\s:"'](?:src|href|poster|data)\s*=(?!["']?(?:#|data:|https?:))|srcset|url\((?!["']?(?:#|data:))""",
-        RegexOptions.IgnoreCase)]
+        """
+        <a\s | [\s:"'](?:src|href|poster|data)\s*=(?!["']?(?:\#|data:|https?:)) | srcset
+        | url\((?!["']?(?:\#|data:)) | @import
+        """,
+        RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex PossibleLinkRegex();
 
     /// <summary>A single letter is a drive, and so it is local, like <c>file:</c>.</summary>

@@ -66,6 +66,7 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
 
         var html = RewriteAttributes(tag.Groups["tag"].Value);
         var codeAndEndTag = tag.Groups["code"];
+        if (name == "style" && codeAndEndTag.Success) return links.RewriteStyles(html + codeAndEndTag.Value);
         if (OptionalEndTagRegex().IsMatch(name) || codeAndEndTag.Success) return html + codeAndEndTag.Value;
         if (html.EndsWith("/>", StringComparison.Ordinal)) return $"{html[..^2]}></{name}>";
         if (html.StartsWith("</", StringComparison.Ordinal)) return CloseElement(name);
@@ -91,7 +92,8 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         // An anchor's name becomes an id, which the check of the links knows.
         var nameIndex = token.Name == "a" ? token.Attributes.FindIndex(attribute => attribute.Name == "name") : -1;
         if (nameIndex >= 0) token.Attributes[nameIndex] = new(default, "id", token.Attributes[nameIndex].Value);
-        return tag.HasAddress || token.GetAttribute("id").Length > 0 ? tag.RewriteAddresses(links.Rewrite) : html;
+        if (!tag.HasAddress && token.GetAttribute("id").Length == 0) return html;
+        return tag.RewriteAddresses(address => links.Rewrite(address, token.Name));
     }
 
     /// <summary>

@@ -62,10 +62,37 @@ internal sealed partial record HtmlTag(HtmlTagToken Token, Range Place)
         {
             (_, "src" or "href" or "xlink:href" or "poster") or ("object", "data") => rewrite(value.Trim()),
             (_, "srcset") => AddressInSetRegex().Replace(value, address => rewrite(address.Value)),
-            (_, "style") when AddressInStyleRegex().IsMatch(value) =>
-                AddressInStyleRegex().Replace(value, address => $"url('{rewrite(address.Groups[2].Value)}')"),
+            (_, "style") when AddressInStyleRegex().Matches(value).Any(NamesFile) => RewriteCss(value, rewrite),
             _ => null,
         };
+
+    /// <summary>HTML with other addresses in its <c>style</c> elements.</summary>
+    public static string RewriteStyles(string html, Func<string, string> rewrite)
+    {
+        var result = new StringBuilder();
+        var copiedEnd = 0;
+        foreach (var tag in Find(html, "<style").Where(tag => tag.Token is { Name: "style", IsSelfClosing: false }))
+        {
+            var start = tag.Place.End.Value;
+            var end = html.IndexOf("</style", start, StringComparison.OrdinalIgnoreCase);
+            if (end < 0) break;
+            result.Append(html.AsSpan(copiedEnd..start)).Append(RewriteCss(html[start..end], rewrite));
+            copiedEnd = end;
+        }
+
+        return copiedEnd == 0 ? html : result.Append(html.AsSpan(copiedEnd)).ToString();
+    }
+
+    /// <summary>CSS with other addresses.</summary>
+    public static string RewriteCss(string css, Func<string, string> rewrite) =>
+        AddressInStyleRegex().Replace(css, match =>
+        {
+            if (!NamesFile(match)) return match.Value;
+
+            var address = match.Groups["address"].Value.Trim();
+            var rewritten = rewrite(address);
+            return rewritten == address ? match.Value : $"url('{rewritten}')";
+        });
 
     /// <summary>The HTML of this tag with other addresses.</summary>
     public string RewriteAddresses(Func<string, string> rewrite)
@@ -77,6 +104,9 @@ internal sealed partial record HtmlTag(HtmlTagToken Token, Range Place)
         var end = Token.IsSelfClosing ? " />" : ">";
         return $"<{Token.Name}{string.Concat(attributes)}{end}";
     }
+
+    private static bool NamesFile(Match match) => match.Groups["address"].Value.Trim() is [not '#', ..] address
+        && !address.StartsWith("data:", StringComparison.OrdinalIgnoreCase);
 
     private static IEnumerable<(HtmlToken Token, Range Place)> Tokenize(string html)
     {
@@ -103,7 +133,16 @@ internal sealed partial record HtmlTag(HtmlTagToken Token, Range Place)
     [GeneratedRegex(@"(?<=^\s*|,\s*)[^\s,]\S*(?<!,)")]
     private static partial Regex AddressInSetRegex();
 
-    /// <summary>Each <c>url(…)</c> in a style that names a file.</summary>
-    [GeneratedRegex("""url\(\s*(["']?)(?!#|data:)([^"')]+)\1\s*\)""", RegexOptions.IgnoreCase)]
+    /// <summary>
+    /// Each <c>url(…)</c> and <c>@import</c> in CSS. Comments and strings match without an address,
+    /// so that nothing in them is published.
+    /// </summary>
+    [GeneratedRegex(
+        """
+        url\(\s* (?: "(?<address>[^"]*)" | '(?<address>[^']*)' | (?<address>[^"')]+) ) \s*\)
+        | (?<=@import\s*) (?: "(?<address>[^"]*)" | '(?<address>[^']*)' )
+        | /\*.*?(?:\*/|\z) | \\. | "(?:\\.|[^"\\\n])*" | '(?:\\.|[^'\\\n])*'
+        """,
+        RegexOptions.Singleline | RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex AddressInStyleRegex();
 }

@@ -26,7 +26,8 @@ public sealed record PageLink(string Written, string Href, string? File = null, 
 /// <param name="url">The address as the author wrote it.</param>
 /// <param name="path">Its path, without escapes.</param>
 /// <param name="fragment">Its escaped fragment with the <c>#</c>; or empty.</param>
-internal delegate PageLink ResolvePath(string url, string path, string fragment);
+/// <param name="isFrame">Whether the page shows the target in a frame.</param>
+internal delegate PageLink ResolvePath(string url, string path, string fragment, bool isFrame);
 
 /// <summary>
 /// Turns the addresses in a notebook into addresses in the site. It never looks at the disk, so a
@@ -57,7 +58,10 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     public IReadOnlyDictionary<string, string>? Attachments { get; set; }
 
     /// <summary>The address for the page; empty if it could run a script.</summary>
-    public string Rewrite(string url)
+    public string Rewrite(string url) => Rewrite(url, element: "a");
+
+    /// <summary>The same for an address in any element.</summary>
+    public string Rewrite(string url, string element)
     {
         // Browsers ignore spaces and control characters in a scheme.
         var compactUrl = string.Concat(url.Where(character => character > ' '));
@@ -68,12 +72,18 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         return scheme switch
         {
             "attachment:" => ResolveAttachment(url),
-            "" => RegisterLink(ResolveLocalUrl(url)),
+            "" => RegisterLink(ResolveLocalUrl(url, isFrame: element is "iframe" or "embed" or "object")),
             "javascript:" or "vbscript:" or "data:" =>
                 RegisterLink(new(scheme, Href: "", Problem: "could run a script; link to a file instead")),
             _ => url,
         };
     }
+
+    /// <summary>
+    /// Rewrites the addresses in <c>style</c> elements. A site leaves them alone, because it copies
+    /// only the files that tags name.
+    /// </summary>
+    public string RewriteStyles(string html) => Resolver is null ? html : HtmlTag.RewriteStyles(html, Rewrite);
 
     /// <summary>Turns the links to notebooks that were left out into plain text.</summary>
     public static string Unlink(string html) => Unlink(html, LeftOutHref);
@@ -104,7 +114,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         return RegisterLink(new(url, Href: "", Problem: "names no picture in its cell; paste the picture again"));
     }
 
-    private PageLink ResolveLocalUrl(string url)
+    private PageLink ResolveLocalUrl(string url, bool isFrame)
     {
         var parts = url.Split('#', 2);
         var hasFragment = parts.Length == 2;
@@ -115,7 +125,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         var query = pathAndQuery.Length == 2 ? "?" + pathAndQuery[1] : "";
         if (path.Length == 0) return new(url, escapedFragment);
         if (Resolver is not null)
-            return Path.IsPathRooted(path) ? RefuseUrl(url) : Resolver(url, path, escapedFragment);
+            return Path.IsPathRooted(path) ? RefuseUrl(url) : Resolver(url, path, escapedFragment, isFrame);
         if (ResolveSegments(path) is not { } segments) return RefuseUrl(url);
 
         var file = string.Join('/', segments);
