@@ -33,6 +33,39 @@ public sealed class OutputLinksTests : IDisposable
     }
 
     [Theory]
+    [InlineData("<style>p { background: url(look/a.png) }</style>", "a.png")]
+    [InlineData("<style>@import 'look/a.css';</style>", "a.css", "a.png")]
+    [InlineData("<link rel='stylesheet' href='look/a.css'>", "a.css", "a.png")]
+    [InlineData("<iframe src='look/a.html'></iframe>", "a.css", "a.html", "a.png")]
+    public async Task A_style_or_a_frame_brings_its_parts_but_not_its_links(string html, params string[] expected)
+    {
+        _course.Write("week/look/a.png", "picture");
+        _course.Write("week/look/key.pdf", "secret");
+        _course.Write("week/look/a.css", "@import url(a.css); /* url(key.pdf) */ p { background: url(a.png) }");
+        _course.Write(
+            "week/look/a.html",
+            "<link rel=stylesheet href=a.css><a href=key.pdf>Key</a><script src='data:text/javascript,1'></script>");
+
+        var result = await ShowAsync("text/html", html);
+
+        Assert.Equal(expected.Select(name => $"week/look/{name}"), result.PublishedFiles);
+        Assert.Contains("files/", File.ReadAllText(_course.Page));
+        Assert.Empty(result.Warnings);
+    }
+
+    [Fact]
+    public async Task A_style_sheet_publishes_no_private_file_and_says_so()
+    {
+        _course.Write("week/_key.png", "secret");
+        _course.Write("week/a.css", "p { background: url(_key.png) }");
+
+        var result = await ShowAsync("text/html", "<link rel='stylesheet' href='a.css'>");
+
+        Assert.Contains("_key.png", Assert.Single(result.Warnings));
+        Assert.Equal(["week/a.css"], result.PublishedFiles);
+    }
+
+    [Theory]
     [InlineData("missing.png")]
     [InlineData("_private/key.png")]
     [InlineData("../../outside/key.png")]

@@ -79,11 +79,8 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         };
     }
 
-    /// <summary>
-    /// Rewrites the addresses in <c>style</c> elements. A site leaves them alone, because it copies
-    /// only the files that tags name.
-    /// </summary>
-    public string RewriteStyles(string html) => Resolver is null ? html : HtmlTag.RewriteStyles(html, Rewrite);
+    /// <summary>Rewrites the addresses in <c>style</c> elements.</summary>
+    public string RewriteStyles(string html) => HtmlTag.RewriteStyles(html, Rewrite);
 
     /// <summary>Turns the links to notebooks that were left out into plain text.</summary>
     public static string Unlink(string html) => Unlink(html, LeftOutHref);
