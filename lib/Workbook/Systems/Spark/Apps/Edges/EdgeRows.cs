@@ -61,7 +61,7 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
         if (line.TrimEnd(',') is ['(', .. var pair, ')'] && Regex.IsMatch(pair, BalancedParentheses))
             return (pair, null);
 
-        var braces = Regex.Match(line, TrailingAttributes);
+        var braces = line.EndsWith('}') ? Regex.Match(line, TrailingAttributes) : Match.Empty;
         return braces.Success ? (line[..braces.Index], braces.Value) : (line, null);
     }
 

@@ -60,5 +60,14 @@ internal static class EdgeSeparators
     public static string Describe(char separator) =>
         separator switch { ' ' => "white space", '\t' => "tabs", Arrow => "arrows", _ => ToLiteral(separator) };
 
-    private static string FindArrow(string row) => AnyArrow.Match(QuotedName.Replace(row, "name")).Value;
+    /// <summary>The first arrow outside of quotes; empty if there is none.</summary>
+    private static ReadOnlySpan<char> FindArrow(string row)
+    {
+        foreach (var part in QuotedNameOrArrow.EnumerateMatches(row))
+        {
+            if (row[part.Index] != '"') return row.AsSpan(part.Index, part.Length);
+        }
+
+        return [];
+    }
 }
