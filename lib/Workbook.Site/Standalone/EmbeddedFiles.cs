@@ -34,9 +34,9 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
     public IReadOnlyList<FileWarning> Warnings => _warnings;
 
     /// <inheritdoc cref="ResolvePath"/>
-    public PageLink Resolve(string url, string path, string fragment, bool isFrame)
+    public PageLink Resolve(string url, string path, string fragment, string element)
     {
-        var link = ResolveFrom(course.Root, url, path, fragment, isFrame);
+        var link = ResolveFrom(course.Root, url, path, fragment, element);
         return link with { Href = largeParts?.TakeBase64From(link.Href) ?? link.Href };
     }
 
@@ -47,11 +47,12 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
         && Directory.EnumerateFiles(Path.GetDirectoryName(file)!, $"{Path.GetFileNameWithoutExtension(file)}.*")
             .Any(CourseFolder.IsText);
 
-    private PageLink ResolveFrom(string folder, string url, string path, string fragment, bool isFrame)
+    private PageLink ResolveFrom(string folder, string url, string path, string fragment, string element)
     {
         if (path.Any(char.IsControl)) return new(url, Href: "", Problem: "names no file; correct it");
 
         var file = Path.GetFullPath(Path.Join(folder, path.Replace('\\', '/')));
+        var isFrame = element is "iframe" or "embed" or "object";
         if (isFrame && (CourseFolder.IsText(file) || IsExport(file)))
             return new(url, Href: "", Problem: "leads to a page, which a single file can't show; make a course");
         if (file == notebook) return new(url, fragment.Length > 0 ? fragment : "#top");
@@ -62,7 +63,7 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
         var top = Path.GetFullPath(Path.Join([course.Root, .. steps[true]]));
         var pathFromTop = string.Join('/', steps[false]);
         var isPage = CourseFolder.IsText(file) || (IsHtml(file) && !isFrame);
-        if (isPage || PageLinks.HasSourcePage(pathFromTop) || Directory.Exists(file))
+        if (isPage || (element == "a" && PageLinks.HasSourcePage(pathFromTop)) || Directory.Exists(file))
         {
             _linkedPages.Add(name);
             return new(url, PageLinks.LeftOutHref);
@@ -121,9 +122,9 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
         var folder = Path.GetDirectoryName(file)!;
         var links = new PageLinks(new HashSet<string>())
         {
-            Resolver = (url, path, fragment, isFrame) => ResolveFrom(folder, url, path, fragment, isFrame),
+            Resolver = (url, path, fragment, element) => ResolveFrom(folder, url, path, fragment, element),
         };
-        var rewritten = IsHtml(file) ? OutputLinks.Rewrite(text, links) : HtmlTag.RewriteCss(text, links.Rewrite);
+        var rewritten = FileParts.Rewrite(file, text, links);
         _warnings.AddRange(from link in links.All where link.Problem is not null select link.Warn(name, link.Problem!));
         return rewritten;
     }

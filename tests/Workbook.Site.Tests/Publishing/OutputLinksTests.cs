@@ -54,6 +54,18 @@ public sealed class OutputLinksTests : IDisposable
     }
 
     [Fact]
+    public async Task A_frame_inside_a_frame_publishes_no_export_of_a_page()
+    {
+        _course.Write("week/exam.md", "# Exam");
+        _course.Write("week/exam.html", "secret");
+        _course.Write("week/demo.html", "<iframe src='exam.html'></iframe>");
+
+        var result = await ShowAsync("text/html", "<iframe src='demo.html'></iframe>");
+
+        Assert.Equal(["week/demo.html"], result.PublishedFiles);
+    }
+
+    [Fact]
     public async Task A_style_sheet_publishes_no_private_file_and_says_so()
     {
         _course.Write("week/_key.png", "secret");

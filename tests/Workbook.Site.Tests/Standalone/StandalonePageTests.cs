@@ -113,7 +113,8 @@ public sealed class StandalonePageTests : IDisposable
     {
         _folder.Write("look/a (1).png", "Plugh");
         _folder.Write("look/key.png", Secret);
-        _folder.Write("look/a.html", "<link rel=stylesheet href=a.css><a href=#end>End</a><!-- <img src=key.png> -->");
+        _folder.Write(
+            "look/a.html", "<link rel=stylesheet href=a.css><a href=key.png>Key</a><!-- <img src=key.png> -->");
         _folder.Write("look/a.css", """
             @import url(a.css);
             /* p { background: url(key.png) } */
@@ -147,6 +148,18 @@ public sealed class StandalonePageTests : IDisposable
 
         Assert.Contains(expected, Assert.Single(result.Warnings));
         Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
+    [Fact]
+    public async Task A_script_in_the_authors_own_folder_lib_is_embedded()
+    {
+        _folder.Write("lib/draw.js", "let Plugh;");
+        _folder.Write("demo.html", "<script src='lib/draw.js'></script>");
+
+        var result = await _folder.RenderAsync(_folder.Write("mine.md", "<iframe src='demo.html'></iframe>"));
+
+        Assert.Equal(["demo.html", "lib/draw.js"], result.EmbeddedFiles);
+        Assert.Contains("Plugh", ReadEverything(result.Page));
     }
 
     [Fact]

@@ -26,8 +26,8 @@ public sealed record PageLink(string Written, string Href, string? File = null, 
 /// <param name="url">The address as the author wrote it.</param>
 /// <param name="path">Its path, without escapes.</param>
 /// <param name="fragment">Its escaped fragment with the <c>#</c>; or empty.</param>
-/// <param name="isFrame">Whether the page shows the target in a frame.</param>
-internal delegate PageLink ResolvePath(string url, string path, string fragment, bool isFrame);
+/// <param name="element">The element that has the address, such as <c>a</c> or <c>iframe</c>.</param>
+internal delegate PageLink ResolvePath(string url, string path, string fragment, string element);
 
 /// <summary>
 /// Turns the addresses in a notebook into addresses in the site. It never looks at the disk, so a
@@ -72,7 +72,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         return scheme switch
         {
             "attachment:" => ResolveAttachment(url),
-            "" => RegisterLink(ResolveLocalUrl(url, isFrame: element is "iframe" or "embed" or "object")),
+            "" => RegisterLink(ResolveLocalUrl(url, element)),
             "javascript:" or "vbscript:" or "data:" =>
                 RegisterLink(new(scheme, Href: "", Problem: "could run a script; link to a file instead")),
             _ => url,
@@ -80,7 +80,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     }
 
     /// <summary>Rewrites the addresses in <c>style</c> elements.</summary>
-    public string RewriteStyles(string html) => HtmlTag.RewriteStyles(html, Rewrite);
+    public string RewriteStyles(string html) => HtmlTag.RewriteStyles(html, address => Rewrite(address, "style"));
 
     /// <summary>Turns the links to notebooks that were left out into plain text.</summary>
     public static string Unlink(string html) => Unlink(html, LeftOutHref);
@@ -111,7 +111,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         return RegisterLink(new(url, Href: "", Problem: "names no picture in its cell; paste the picture again"));
     }
 
-    private PageLink ResolveLocalUrl(string url, bool isFrame)
+    private PageLink ResolveLocalUrl(string url, string element)
     {
         var parts = url.Split('#', 2);
         var hasFragment = parts.Length == 2;
@@ -122,7 +122,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         var query = pathAndQuery.Length == 2 ? "?" + pathAndQuery[1] : "";
         if (path.Length == 0) return new(url, escapedFragment);
         if (Resolver is not null)
-            return Path.IsPathRooted(path) ? RefuseUrl(url) : Resolver(url, path, escapedFragment, isFrame);
+            return Path.IsPathRooted(path) ? RefuseUrl(url) : Resolver(url, path, escapedFragment, element);
         if (ResolveSegments(path) is not { } segments) return RefuseUrl(url);
 
         var file = string.Join('/', segments);
