@@ -79,7 +79,9 @@ internal static class CompiledCode
 
     public static bool IsInCell(Type? type) => type is not null && (IsCell(type) || IsInCell(type.DeclaringType));
 
-    public static bool IsGenerated(Type type) => type.Name.StartsWith('<');
+    /// <summary>A reader's <c>file</c> class gets a name such as &lt;Program&gt;F12AB__Stats, too.</summary>
+    public static bool IsGenerated(Type type) =>
+        type.Name.StartsWith('<') && !type.Name.Contains(">F", StringComparison.Ordinal);
 
     /// <summary>
     /// The search stays in one assembly, or in a notebook's cells. Inside a third-party package it

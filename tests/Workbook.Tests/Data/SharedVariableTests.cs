@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Linq.Expressions;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -16,6 +17,8 @@ namespace Workbook.Tests.Data;
 public sealed class SharedVariableTests
 {
     private const int Records = 400_000;
+
+    private static readonly Func<int, int> Twice = number => 2 * number;
 
     private static int s_calls;
 
@@ -86,6 +89,10 @@ public sealed class SharedVariableTests
         using var hash = SHA256.Create();
         using var stream = new MemoryStream();
         var random = new Rng(1);
+        var query = Enumerable.Range(0, 3).Select(_ => total++);
+        var comparer = new CountingComparer();
+        int[][] rows = [counts];
+        LinkedList<int> chain = [];
 
         Dictionary<string, Action<int>> functions = new()
         {
@@ -115,7 +122,16 @@ public sealed class SharedVariableTests
             ["a concurrent table's list"] = number => concurrentLists.GetOrAdd(number, _ => []).Add(number),
             ["a concurrent table's count"] = number => concurrentCounts[number]++,
             ["a table of functions"] = number => handlers[number](),
+            ["a lazy query"] = _ => Console.Write(query.Sum()),
             ["a hash algorithm"] = _ => hash.ComputeHash([]),
+            ["a comparer"] = number => new List<int> { number, 1 }.Sort(comparer),
+            ["a shallow copy"] = _ => ((int[][])rows.Clone())[0][0]++,
+            ["a method group of .NET"] = _ => Array.ForEach(rows, Array.Reverse),
+            ["a found node"] = number => chain.Find(number)!.Value++,
+            ["a file's own class"] = _ => FileCounter.Count++,
+            ["a compiled expression"] = Expression.Lambda<Action<int>>(
+                Expression.Call(Expression.Constant(list), nameof(list.Clear), []),
+                Expression.Parameter(typeof(int))).Compile(),
             ["a stream"] = _ => stream.WriteByte(0),
             ["the library's generator"] = _ => random.NextDouble(),
         };
@@ -138,6 +154,7 @@ public sealed class SharedVariableTests
         Dictionary<int, List<int>> neighbors = [];
         List<double[]> centers = [];
         ConcurrentDictionary<int, int> counts = [];
+        Dictionary<int, Name> names = [];
 
         Dictionary<string, Func<int, object>> functions = new()
         {
@@ -161,6 +178,9 @@ public sealed class SharedVariableTests
                 for (var index = 0; index < 2; index++) scaled[index] = number * centers[0][index];
                 return scaled;
             },
+            ["slice"] = number => separators[number..],
+            ["join"] = number => names.TryGetValue(number, out var name) ? new[] { name } : [],
+            ["static function"] = number => Twice(number),
             ["atomic count"] = number => counts.AddOrUpdate(number, 1, (_, count) => count + 1),
         };
 
@@ -283,6 +303,19 @@ public sealed class SharedVariableTests
 
     private sealed record Holder(Tally Tally);
 
+    private sealed record Name(string First, string Last);
+
+    private sealed class CountingComparer : IComparer<int>
+    {
+        public int Calls { get; private set; }
+
+        public int Compare(int x, int y)
+        {
+            Calls++;
+            return x.CompareTo(y);
+        }
+    }
+
     private sealed class BufferedCodec : Codec<string>
     {
         private readonly byte[] _buffer = new byte[100];
@@ -311,4 +344,9 @@ public sealed class SharedVariableTests
 
         public void Add(int number) => Count += number;
     }
+}
+
+file static class FileCounter
+{
+    public static int Count { get; set; }
 }

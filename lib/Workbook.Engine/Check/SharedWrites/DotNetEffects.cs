@@ -15,8 +15,8 @@ internal static class DotNetEffects
     [
         "get_", "op_", "Address", "As", "BinarySearch", "Clone", "Compare", "Contains", "ConvertAll", "CopyTo",
         "Deconstruct", "Equals", "Exists", "Find", "ForEach", "GetAlternateLookup", "GetEnumerator", "GetHashCode",
-        "GetLength", "GetRange", "GetString", "GetType", "GetValueOrDefault", "IndexOf", "Is", "LastIndexOf",
-        "Overlaps", "Peek", "SetEquals", "Slice", "To", "TrueForAll", "TryGetValue", "TryPeek",
+        "GetLength", "GetRange", "GetString", "GetSubArray", "GetType", "GetValueOrDefault", "HashData", "IndexOf",
+        "Is", "LastIndexOf", "Overlaps", "Peek", "SetEquals", "Slice", "To", "TrueForAll", "TryGetValue", "TryPeek",
     ];
 
     private static readonly string[] ThreadSafeNamespaces =
@@ -51,15 +51,22 @@ internal static class DotNetEffects
     public static bool MayChangeArgument(MethodBase method, ParameterInfo parameter, Type argument)
     {
         var type = parameter.ParameterType;
-        if (method.DeclaringType == typeof(Interlocked) || method.DeclaringType == typeof(Volatile)) return false;
+        if (method.DeclaringType == typeof(Interlocked)) return false;
         if (type.IsByRef) return argument.IsByRef && !parameter.IsIn;
         if (IsOpaqueTo(method, type) || IsThreadSafe(type)) return false;
         if (type.IsSubclassOf(typeof(Delegate))) return true;
         if (method.Name == "CopyTo" || parameter.Name == "destination") return true;
 
         // A string's methods, such as Split, take arrays that they only read.
-        return !OnlyReads(method) && method.DeclaringType != typeof(string) && parameter.Name != "sourceArray";
+        var owner = method.DeclaringType!;
+        var isReadOnlyOwner = owner == typeof(string) || StartsWithAny(owner, ["ReadOnly"]);
+        return !OnlyReads(method) && !isReadOnlyOwner && parameter.Name != "sourceArray";
     }
+
+    /// <summary>Whether a method makes a shallow copy, whose elements are still the shared ones.</summary>
+    public static bool CopiesSharedElements(MethodBase method, Type input) =>
+        method.Name is "Clone" or "Copy" or "CopyTo"
+        && SharedValues.ListContents(input).Any(SharedValues.HasSharedParts);
 
     /// <summary>
     /// Whether a method knows nothing about a type, as <c>List&lt;T&gt;.Add</c> knows nothing about
@@ -72,10 +79,11 @@ internal static class DotNetEffects
 
     /// <summary>Whether a method's result may be a part of an argument, or a view of it.</summary>
     public static bool MayReturnPart(MethodInfo method) =>
-        method.ReturnType is { IsByRef: true } or { IsValueType: true } || StartsWithAny(method, ["get_"])
-        || (method.ReturnType == typeof(object) && method.Name != "Clone");
+        method.ReturnType is { IsByRef: true } or { IsValueType: true } || StartsWithAny(method, ["get_", "As"])
+        || method.Name is "Find" or "FindLast" || (method.ReturnType == typeof(object) && method.Name != "Clone");
 
-    private static bool OnlyReads(MethodBase method) => method.Name == "Get" || StartsWithAny(method, ReadingVerbs);
+    public static bool OnlyReads(MethodBase method) =>
+        method.Name == "Get" || StartsWithAny(method, ReadingVerbs) || method.IsDefined(typeof(IsReadOnlyAttribute));
 
     private static bool IsThreadSafe(Type type)
     {
@@ -86,6 +94,10 @@ internal static class DotNetEffects
             || type == typeof(Encoding) || StartsWithAny(type, ThreadSafeTypes);
     }
 
-    private static bool StartsWithAny(MemberInfo member, string[] prefixes) =>
-        prefixes.Any(prefix => member.Name.StartsWith(prefix, StringComparison.Ordinal));
+    /// <summary>A method's name may begin with that of its interface, which is left out here.</summary>
+    private static bool StartsWithAny(MemberInfo member, string[] prefixes)
+    {
+        var name = member.Name.Split('.')[^1];
+        return prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+    }
 }

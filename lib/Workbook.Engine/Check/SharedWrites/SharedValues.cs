@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 
 namespace Workbook.Check;
@@ -7,7 +8,12 @@ internal sealed class SharedValues
 {
     private const BindingFlags InstanceFields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
+    /// <summary>Deeper fields count as changeable, because a class may contain itself.</summary>
+    private const int MaxDepth = 4;
+
+    /// <summary>A local variable has its own number, and an argument has the complement of its number.</summary>
     private readonly Dictionary<(CallContext, int Variable), Type> _typeByVariable = [];
+
     private readonly HashSet<(Module, int Token)> _fields = [];
     private readonly HashSet<CallContext> _results = [];
 
@@ -21,18 +27,14 @@ internal sealed class SharedValues
     public int Count => _typeByVariable.Count + _fields.Count + _results.Count + _escapedTypes.Count;
 
     /// <summary>Whether a copy of such a value still leads to something that can change.</summary>
-    public static bool HasSharedParts(Type type)
-    {
-        if (type == typeof(string) || type == typeof(void) || type.IsPrimitive) return false;
-        return !type.IsValueType || type.IsGenericParameter
-            || type.GetFields(InstanceFields).Any(field => HasSharedParts(field.FieldType));
-    }
+    public static bool HasSharedParts(Type type) => HasSharedParts(type, depth: 0);
 
     /// <summary>The types that a container holds: its type arguments, or an array's element.</summary>
     public static Type[] ListContents(Type type) =>
         type.GetElementType() is { } element ? [element] : type.GetGenericArguments();
 
-    public void AddVariable(CallContext call, int variable, Type type) => _typeByVariable.TryAdd((call, variable), type);
+    public void AddVariable(CallContext call, int variable, Type type) =>
+        _typeByVariable.TryAdd((call, variable), type);
 
     public Type? FindVariable(CallContext call, int variable) => _typeByVariable.GetValueOrDefault((call, variable));
 
@@ -52,6 +54,9 @@ internal sealed class SharedValues
 
     public void EscapeContents(Type container)
     {
+        // The collections from before generics may hold anything.
+        if (container.Namespace == "System.Collections" && container.IsAssignableTo(typeof(IEnumerable)))
+            Escape(typeof(object));
         foreach (var content in ListContents(container)) Escape(content);
     }
 
@@ -61,6 +66,17 @@ internal sealed class SharedValues
         if (type.GetElementType() is { } element && HasEscaped(element)) return true;
         return HasSharedParts(type)
             && _escapedTypes.Any(escaped => escaped.IsAssignableTo(type) || type.IsAssignableTo(escaped));
+    }
+
+    private static bool HasSharedParts(Type type, int depth)
+    {
+        if (type == typeof(string) || type == typeof(void) || type.IsPrimitive) return false;
+
+        var fields = type.GetFields(InstanceFields);
+        var isReadOnlyClass = type.BaseType == typeof(object) && !type.IsAbstract && fields.Length > 0
+            && Array.TrueForAll(fields, field => field.IsInitOnly);
+        if (!(type.IsValueType || isReadOnlyClass) || type.IsGenericParameter || depth > MaxDepth) return true;
+        return fields.Any(field => HasSharedParts(field.FieldType, depth + 1));
     }
 }
 

@@ -11,11 +11,11 @@ namespace Workbook.Check;
 /// type of a shared value, or null if the value is not shared. Where the search loses track of a
 /// shared object, it reports a write.
 /// </summary>
-/// <param name="capturedFields">The captured variables. Their functions are among those we search.</param>
-internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
+/// <param name="functionFields">The variables whose functions are among those that we search.</param>
+internal sealed class SharedWriteSearch(HashSet<FieldInfo> functionFields)
 {
     /// <summary>The search gives up beyond this many methods.</summary>
-    private const int MaxCalls = 2_000;
+    private const int MaxCalls = 500;
 
     private readonly SharedValues _shared = new();
     private readonly HashSet<CallContext> _calls = [];
@@ -28,10 +28,19 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
     private int FactCount => _shared.Count + _calls.Count + _callbacks.Count;
 
     /// <summary>Reads all reachable methods again and again, until it learns nothing new.</summary>
-    public bool FindsWrite(IEnumerable<Delegate> functions)
+    /// <param name="functions">The functions that threads call.</param>
+    /// <param name="sharedTypes">The classes of the objects that their variables hold.</param>
+    public bool FindsWrite(IEnumerable<Delegate> functions, IEnumerable<Type> sharedTypes)
     {
         foreach (var function in functions.Where(function => !CompiledCode.IsLibraryFunction(function.Method)))
-            AddCallback(function.Method, function.Target?.GetType());
+            _callbacks.Add((function.Method, HasSharedTarget: function.Target is not null));
+
+        // We trust methods such as Compare and GetEnumerator, but a reader's class may have its own.
+        var overrides = sharedTypes.Where(type => !CodePlace.IsFrameworkCode(type.Assembly))
+            .SelectMany(CompiledCode.ListMethods)
+            .Where(method => IsWrittenOverride(method) && CodePlace.IsUserCode(method))
+            .Where(DotNetEffects.OnlyReads);
+        foreach (var method in overrides) _callbacks.Add((method, HasSharedTarget: true));
 
         var knownFacts = 0;
         while (!_hasWrite && FactCount > knownFacts)
@@ -49,8 +58,13 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
     private static bool IsDotNet(MethodBase method) => CodePlace.IsFrameworkCode(method)
         || method.DeclaringType!.IsArray || method.DeclaringType.IsSubclassOf(typeof(Delegate));
 
-    private static bool IsOverridable(MethodBase method) => method is { IsVirtual: true, IsFinal: false }
-        && !method.DeclaringType!.IsSealed && !method.IsDefined(typeof(CompilerGeneratedAttribute));
+    /// <summary>The methods that the compiler writes for a record change nothing.</summary>
+    private static bool IsWrittenOverride(MethodBase method) =>
+        method.IsVirtual && !method.IsDefined(typeof(CompilerGeneratedAttribute));
+
+    /// <summary>We can't tell which code such a method runs.</summary>
+    private static bool IsOverridable(MethodBase method) =>
+        IsWrittenOverride(method) && !method.IsFinal && !method.DeclaringType!.IsSealed && !IsDotNet(method);
 
     /// <summary>A class of the library that has a lock, such as an accumulator, guards itself.</summary>
     private static bool GuardsItself(Type type) => CodePlace.IsLibraryCode(type)
@@ -76,21 +90,13 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
             .Select(index => first.ElementAtOrDefault(index) ?? second.ElementAtOrDefault(index)),
     ];
 
-    private void AddCallback(MethodBase method, Type? target)
-    {
-        var inputs = new Type?[ListArgumentTypes(method).Length];
-        if (inputs.Length > 0) inputs[0] = target;
-
-        if (IsDotNet(method)) CallDotNet(method, inputs);
-        else if (!GuardsItself(method.DeclaringType!)) _callbacks.Add((method, target is not null));
-    }
-
     private void CallFromOutside(MethodBase method, bool hasSharedTarget)
     {
-        var call = CallContext.Of(method, ListArgumentTypes(method)
-            .Select((type, index) => (index == 0 && hasSharedTarget) || _shared.HasEscaped(type)));
-        _calls.Add(call);
-        if (_shared.HasResult(call)) _shared.Escape(((MethodInfo)method).ReturnType);
+        if (GuardsItself(method.DeclaringType!)) return;
+        Type?[] inputs = [.. ListArgumentTypes(method)
+            .Select((type, index) => (index == 0 && hasSharedTarget) || _shared.HasEscaped(type) ? type : null)];
+        var result = IsDotNet(method) ? CallDotNet(method, inputs) : AddCall(method, inputs);
+        if (result is not null) _shared.Escape(result);
     }
 
     private void Follow(CallContext call)
@@ -100,7 +106,7 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
             ? call.Method.DeclaringType
             : call.Method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType;
         foreach (var method in CompiledCode.ListMethods(createdType).Where(method => method.IsVirtual))
-            AddCallback(method, target: null);
+            _callbacks.Add((method, HasSharedTarget: false));
 
         List<Type?> stack = [];
         Dictionary<int, List<Type?>> stackByOffset = [];
@@ -108,7 +114,10 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
         {
             stack = Merge(stack, stackByOffset.GetValueOrDefault(instruction.Offset, []));
             if (instruction is { Verb: "ldftn" or "ldvirtftn", Member: MethodBase callback })
-                AddDelegate(callback, target: stack.LastOrDefault());
+            {
+                _hasWrite |= IsOverridable(callback);
+                _callbacks.Add((callback, HasSharedTarget: stack is [.., not null]));
+            }
 
             var inputCount = Math.Min(instruction.InputCount, stack.Count);
             Type?[] inputs = [.. stack[^inputCount..]];
@@ -122,12 +131,6 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
         }
     }
 
-    private void AddDelegate(MethodBase method, Type? target)
-    {
-        _hasWrite |= target is not null && !IsDotNet(method) && IsOverridable(method);
-        AddCallback(method, target);
-    }
-
     /// <summary>Notes where an instruction puts a shared value, and whether it writes to one.</summary>
     private void Store(CallContext call, Instruction instruction, Type?[] inputs)
     {
@@ -135,6 +138,9 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
         {
             case ("stloc", _, [{ } value]):
                 _shared.AddVariable(call, instruction.Operand, value);
+                break;
+            case ("starg", _, [{ } value]):
+                _shared.AddVariable(call, ~instruction.Operand, value);
                 break;
             case ("ret", _, [not null]):
                 _shared.AddResult(call);
@@ -152,7 +158,7 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
                 _hasWrite = true;
                 break;
             // These either write to a shared object, or put one where we would lose track of it.
-            case ("starg" or "stelem" or "stind" or "stobj" or "cpobj" or "initblk" or "cpblk", _, _):
+            case ("stelem" or "stind" or "stobj" or "cpobj" or "initblk" or "cpblk", _, _):
                 _hasWrite |= inputs.Any(input => input is not null);
                 break;
         }
@@ -166,6 +172,7 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
         {
             ("ldarg" or "ldarga", _) when call.IsShared(instruction.Operand) =>
                 ListArgumentTypes(call.Method)[instruction.Operand],
+            ("ldarg" or "ldarga", _) => _shared.FindVariable(call, ~instruction.Operand),
             ("ldloc", _) => _shared.FindVariable(call, instruction.Operand),
             ("ldloca", _) => LoadVariableAddress(call, instruction.Operand),
             ("ldfld" or "ldsfld", FieldInfo field) => LoadField(field, source),
@@ -200,8 +207,7 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
     {
         var type = field.FieldType;
         if (_shared.HasField(field)) return AsShared(type);
-        if (IsCompilerCache(field) || (capturedFields.Contains(field) && type.IsSubclassOf(typeof(Delegate))))
-            return null;
+        if (IsCompilerCache(field) || functionFields.Contains(field)) return null;
 
         // A constructor of .NET may have filled the field, as in a tuple.
         var isFromDotNet = CodePlace.IsFrameworkCode(field.Module.Assembly);
@@ -214,23 +220,28 @@ internal sealed class SharedWriteSearch(HashSet<FieldInfo> capturedFields)
         if (IsDotNet(callee)) return CallDotNet(callee, inputs);
         if (GuardsItself(callee.DeclaringType!)) return null;
 
-        var hasSharedInput = inputs.Any(input => input is not null);
-        if (!hasSharedInput && !CompiledCode.IsInSearchScope(callee, caller.Method)) return null;
+        if (inputs.All(input => input is null) && !CompiledCode.IsInSearchScope(callee, caller.Method)) return null;
 
-        // We can't tell which override runs. Each one that we know is a callback.
-        var isOverridable = IsOverridable(callee);
-        _hasWrite |= isOverridable && hasSharedInput;
+        _hasWrite |= IsOverridable(callee);
+        return AddCall(callee, inputs);
+    }
 
+    /// <summary>Adds a call to those that we read, and returns its result if that is shared.</summary>
+    private Type? AddCall(MethodBase callee, Type?[] inputs)
+    {
         var call = CallContext.Of(callee, inputs.Select(input => input is not null));
         _calls.Add(call);
-        if (callee is not MethodInfo { ReturnType: var result }) return null;
-        return _shared.HasResult(call) || (isOverridable && _shared.HasEscaped(result)) ? result : null;
+        return _shared.HasResult(call) ? ((MethodInfo)callee).ReturnType : null;
     }
 
     private Type? CallDotNet(MethodBase callee, Type?[] inputs)
     {
         var owner = callee.DeclaringType!;
         if (callee.IsConstructor && owner.IsSubclassOf(typeof(Delegate))) return null;
+
+        // With "new T()", we can't tell which constructor runs.
+        _hasWrite |= owner == typeof(Activator);
+        _hasWrite |= inputs.OfType<Type>().Any(input => DotNetEffects.CopiesSharedElements(callee, input));
         if (!callee.IsStatic && inputs is [{ } receiver, ..])
         {
             _hasWrite |= DotNetEffects.MayChangeReceiver(callee, receiver);
