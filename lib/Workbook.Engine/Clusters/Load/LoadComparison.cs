@@ -53,8 +53,10 @@ public sealed class LoadComparison : IDisplay
     {
         try
         {
-            var context = AssemblyLoadContext.GetLoadContext(typeof(LoadComparison).Assembly)!;
-            return context.LoadFromAssemblyName(new(CodePlace.CourseLibrary));
+            // Without the version, Polyglot Notebooks takes the name for that of a second library.
+            var engine = typeof(LoadComparison).Assembly;
+            var library = new AssemblyName(CodePlace.CourseLibrary) { Version = engine.GetName().Version };
+            return AssemblyLoadContext.GetLoadContext(engine)!.LoadFromAssemblyName(library);
         }
         catch (FileNotFoundException)
         {
