@@ -21,18 +21,9 @@ internal sealed class PolyglotTool : IDisposable
     private readonly Task<string> _errors;
     private readonly Task _ready;
 
-    internal PolyglotTool()
+    internal PolyglotTool(string dotnet = "dotnet")
     {
-        _process = Process.Start(new ProcessStartInfo(
-            "dotnet", ["tool", "run", "dotnet-interactive", "--", "[vscode]", "stdio", "--working-dir", Notebooks])
-        {
-            WorkingDirectory = Path.Combine(Repository.Root, "tests"),
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            StandardOutputEncoding = Encoding.UTF8,
-            Environment = { ["DOTNET_INTERACTIVE_CLI_TELEMETRY_OPTOUT"] = "1" },
-        })!;
+        _process = PolyglotLauncher.StartKernel(dotnet, Notebooks);
         _errors = _process.StandardError.ReadToEndAsync();
         _ready = NextAsync();
     }
