@@ -6,6 +6,7 @@ using Workbook.Rpc;
 using Workbook.Sim;
 using Workbook.Tests.Conventions;
 using Workbook.ZooKeeper;
+using Workbook.ZooKeeper.Real;
 using Xunit;
 
 namespace Workbook.Site.Tests.Frozen;
@@ -72,15 +73,55 @@ public sealed class FrozenNodeTests : IDisposable
         Assert.Empty(server.Tree.Sessions);
     }
 
+    [Fact, Slow]
+    public async Task ZooKeeper_keeps_its_snapshot_and_later_writes_although_it_starts_on_another_port()
+    {
+        var hasLeader = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var stop = new CancellationTokenSource();
+        using var node = new ZooKeeperNode(new(FrozenSamples.Copy("2.0/zookeeper", _folder.Path))
+        {
+            ClientPort = 0,
+            Log = line => _ = line.Contains("leader", StringComparison.Ordinal) && hasLeader.TrySetResult(),
+        });
+        NodeId name = $"{node.Address}";
+        var serving = node.RunAsync(stop.Token);
+        await Task.WhenAny(hasLeader.Task, serving, Task.Delay(60.Seconds(), stop.Token));
+        await stop.CancelAsync();
+        await serving;
+        Assert.True(hasLeader.Task.IsCompleted, "The server has never become the leader.");
+
+        ZooKeeperServer server = null!;
+        var options = new ZooKeeperOptions();
+        BootCopy(name, () => new Replica(new RaftServer([name], options.Raft), server = new(options)))
+            .RunFor(3.Seconds());
+
+        Assert.Equal(
+            new Dictionary<string, Znode>
+            {
+                ["/"] = new("", Version: 0, Czxid: 0, Mzxid: 0, Pzxid: 44, NextSequence: 2, Owner: 0),
+                ["/app"] = new("second", 1, 3, 4, 45, 4, 0),
+                ["/app/bytes"] = new("\0\u00ff\"\n", 0, 5, 5, 5, 0, 0),
+                ["/app/job-0000000001"] = new("a", 0, 6, 6, 6, 0, 0),
+                ["/app/job-0000000003"] = new("after the snapshot", 0, 45, 45, 45, 0, 0),
+            },
+            server.Tree.Znodes);
+    }
+
     /// <summary>Starts a process on a simulated machine whose disk has a sample's files.</summary>
     private Simulation Boot(string sample, Func<Process> program)
     {
-        using var disk = new LiveDisk(FrozenSamples.Copy(sample, _folder.Path));
+        FrozenSamples.Copy(sample, _folder.Path);
+        return BootCopy("s1", program);
+    }
+
+    private Simulation BootCopy(NodeId machine, Func<Process> program)
+    {
+        using var disk = new LiveDisk(_folder.Path);
         var run = new Simulation(1);
         var isCopied = false;
-        run.Add("s1", () => isCopied ? program() : new DiskCopier(disk));
+        run.Add(machine, () => isCopied ? program() : new DiskCopier(disk));
         isCopied = true;
-        return run.Crash("s1").Restart("s1");
+        return run.Crash(machine).Restart(machine);
     }
 
     private sealed class DiskCopier(IDisk original) : Process

@@ -148,6 +148,7 @@ public sealed class ZooKeeperNode : IDisposable
 
         protected override void Start()
         {
+            if (group.Length == 1) UpdateAddressInSnapshot();
             _server = new ZooKeeperServer(_options);
             _replica = new Replica(new RaftServer(group, _options.Raft), _server);
             StartLayers(_replica);
@@ -155,6 +156,18 @@ public sealed class ZooKeeperNode : IDisposable
         }
 
         protected override Process LayerFor(Message message) => _replica;
+
+        /// <summary>
+        /// A snapshot names the group's servers by their addresses. A single server may get another
+        /// port at each start, and would then wait forever for the server at its old address.
+        /// </summary>
+        private void UpdateAddressInSnapshot()
+        {
+            var disk = new RaftDisk(Disk, Halt);
+            var state = disk.Read();
+            if (RaftConfiguration.Parse(state.SnapshotConfiguration).Servers is [var address] && address != Self)
+                disk.Replace(state with { SnapshotConfiguration = $"{RaftConfiguration.Of(group)}" }, inOneStep: true);
+        }
 
         private async Task AcceptClients()
         {
