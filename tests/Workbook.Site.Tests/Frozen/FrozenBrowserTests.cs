@@ -127,6 +127,39 @@ public sealed class FrozenBrowserTests(SiteInBrowser chromium)
             await stage.Locator(".sg-drawer input").First.InputValueAsync());
     }
 
+    [Theory, Step("pages")]
+    [InlineData("2.0/browser/farm-link.txt", 9)]
+    [InlineData("2.0/browser/paxos-link.txt", 7)]
+    public async Task A_stage_link_opens_with_all_its_moves(string sample, int moveCount)
+    {
+        await using var open = await FollowLinkAsync(sample);
+
+        await open.Page.ClickAsync("text=Play that run");
+
+        await open.Page.WaitForFunctionAsync(
+            "count => { const { stage } = document.querySelector('.wb-stage'); "
+            + "return stage.isLive && stage.script.moves.length === count; }",
+            moveCount);
+    }
+
+    [Fact, Step("pages")]
+    public async Task A_stages_address_leads_to_the_same_scenario_and_step()
+    {
+        var rows = FrozenSamples.Text("2.0/browser/stage-addresses.tsv").TrimEnd().Split('\n');
+        foreach (var row in rows.Select(row => row.Split('\t')))
+        {
+            var address = row[0].Split('?');
+            var page = Path.Combine(RenderedSite.Folder, address[0]);
+            await using var open =
+                await chromium.OpenFileAsync(page, $"?{address[1]}", 1280, 900, ColorScheme.Light, scripts: true);
+
+            await open.Page.WaitForSelectorAsync(".slide .sg-sentence");
+
+            Assert.Equal(row[1], await open.Page.EvaluateAsync<string>("location.search"));
+            await Expect(open.Page.Locator(".slide .notice")).ToHaveCountAsync(0);
+        }
+    }
+
     [Fact, Step("pages")]
     public async Task A_code_link_shows_all_its_code_and_plays_its_moves()
     {

@@ -7,7 +7,10 @@ using Workbook.Cli.Grading;
 using Workbook.Kernel.Files;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Publishing;
+using Workbook.Site.Tests.Jupyter;
+using Workbook.Site.Tests.Pages;
 using Workbook.Site.Tests.Running;
+using Workbook.Site.Tests.Standalone;
 using Workbook.Tests.Conventions;
 using Workbook.Trials;
 using Xunit;
@@ -60,6 +63,65 @@ public sealed class FrozenFileTests : IDisposable
             part.Pages.Select(page => (page.Name, string.Join(' ', page.Needs))));
     }
 
+    [Fact, Slow]
+    public void A_course_that_says_nothing_about_solutions_keeps_its_pages_and_publishes_none()
+    {
+        var folder = FrozenSamples.Copy("2.0/course", _folder.Path);
+
+        var course = CourseFolder.Read(new RenderOptions { Root = folder, Home = Repository.Root });
+
+        Assert.Equal("My course", course.Cover.Title);
+        Assert.Equal(["syllabus", "election"], Assert.Single(course.Parts).Pages.Select(page => page.Name));
+        Assert.False(course.Policy.Publishes(
+            Path.Combine(folder, "election.ipynb"), Samples.Code("answer", "42", "solution")));
+    }
+
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("<!-- mine -->", 1)]
+    public async Task A_single_page_is_replaced_and_set_aside_only_if_it_was_edited(string edit, int setAsideCount)
+    {
+        using var author = new NotebookFolder();
+        FrozenSamples.Copy("2.0/page", author.Root);
+        File.AppendAllText(author.PathOf("notes.html"), edit);
+
+        await author.RenderAsync(author.Write("notes.md", "# Plugh"));
+
+        Assert.Contains("Plugh", File.ReadAllText(author.PathOf("notes.html")));
+        Assert.Equal(setAsideCount, author.SetAsideReports.Count);
+    }
+
+    [Fact]
+    public void A_recorded_result_keeps_its_outputs_and_its_date()
+    {
+        var root = FrozenSamples.Copy("2.0/recording", _folder.Path);
+        var notebook = NotebookFile.Read(Path.Combine(root, "notebooks", "server.ipynb"));
+        var withoutServer = new NotebookRun([Samples.Ran("ask"), Samples.Ran("show")], TimeSpan.Zero);
+
+        var cells = new Recordings(root).FillIn(notebook, withoutServer).Cells;
+
+        Assert.All(cells, cell => Assert.Equal(new DateOnly(2027, 1, 8), cell.RecordedOn));
+        StoredJson.AssertKept(
+            new JsonArray([.. ReadJson(Path.Combine(root, "data", "recordings", "server.json")).AsArray()
+                .Select(recording => recording!["outputs"]!.DeepClone())]),
+            JsonSerializer.SerializeToNode(cells.Select(cell => cell.Outputs), JsonSerializerOptions.Web));
+    }
+
+    [Theory, Slow]
+    [InlineData("uninstall")]
+    [InlineData("install", "uninstall")]
+    public async Task The_kernel_that_ours_has_replaced_comes_back(params string[] commands)
+    {
+        const string kernel = "2.0/jupyter/kernels/.net-csharp";
+        using var jupyter = new JupyterFolder();
+        var folder = FrozenSamples.Copy(kernel, Path.GetDirectoryName(jupyter.Spec)!);
+
+        foreach (var command in commands) Assert.Equal(0, (await jupyter.WorkbookAsync(command)).ExitCode);
+
+        Assert.Equal([jupyter.Spec], Directory.GetFileSystemEntries(folder));
+        Assert.Equal(FrozenSamples.Text($"{kernel}/kernel.json.before-workbook"), File.ReadAllText(jupyter.Spec));
+    }
+
     [Fact]
     public void A_sites_list_tells_the_files_that_were_rendered_from_edited_and_added_ones()
     {
@@ -103,15 +165,22 @@ public sealed class FrozenFileTests : IDisposable
         ];
     }
 
-    [Fact, Slow]
-    public async Task A_fork_keeps_its_change_and_gets_its_verdict()
+    /// <summary>A file's name depends on the build, so the test gives it the name of today's.</summary>
+    [Fact]
+    public void A_finished_result_of_the_grader_comes_back_whole()
     {
-        var fork = FrozenSamples.Copy("2.0/fork", _folder.Path);
+        var settings = ShardFile.Merge(FrozenSamples.PathOf("2.0/grades")).Settings;
+        var request = new GradeRequest(settings, Files: [], IsIsolated: false);
+        var cache = new ResultCache(_folder.Path);
+        cache.Save(request, new WorkResult(Tests: [], Rule: null, Problem: null, Notes: []));
+        var todaysFile = Assert.Single(Directory.GetFiles(Path.Combine(_folder.Path, "progress")));
 
-        var (exitCode, output, errors) = await CommandLine.RunAsync(fork, "run", "judge.ipynb");
-
-        Assert.True(exitCode == 0, output + errors);
-        Assert.Contains("Unsafe", output);
+        Assert.All(Directory.GetFiles(FrozenSamples.PathOf("2.0/grades-progress")), stored =>
+        {
+            File.Copy(stored, todaysFile, overwrite: true);
+            StoredJson.AssertKept(
+                ReadJson(stored), JsonSerializer.SerializeToNode(cache.Find(request)!, GradeJson.Default.WorkResult));
+        });
     }
 
     [Fact]
