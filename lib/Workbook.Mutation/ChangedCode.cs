@@ -11,6 +11,17 @@ internal static class ChangedCode
         before == after || WordsOf(MutantCompiler.Parse("", before).GetRoot())
             == WordsOf(MutantCompiler.Parse("", after).GetRoot());
 
+    /// <summary>Whether a merged text has each edited member exactly as it was edited.</summary>
+    public static bool KeepsEditedMembers(string original, string edited, string merged)
+    {
+        return !ListMembers(edited).Except(ListMembers(original)).Except(ListMembers(merged)).Any();
+
+        static IEnumerable<string> ListMembers(string text) => ListOutsideBodies(MutantCompiler.Parse("", text))
+            .OfType<MemberDeclarationSyntax>()
+            .Where(member => member is not (BaseTypeDeclarationSyntax or BaseNamespaceDeclarationSyntax))
+            .Select(WordsOf);
+    }
+
     /// <summary>The changed parts of each function's body, and the start of each new body.</summary>
     public static IEnumerable<TextSpan> FindInBodies(SyntaxTree before, SyntaxTree after)
     {

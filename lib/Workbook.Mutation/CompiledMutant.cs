@@ -16,6 +16,9 @@ internal sealed record CompiledMutant(byte[]? Image, IReadOnlyList<CompileError>
     /// <summary>A reader's changes. A probe reports the index of its own.</summary>
     public IReadOnlyList<SourcePlace> Places { get; init; } = [];
 
+    /// <summary>The system without the edit; null if that is the library's.</summary>
+    public CompiledMutant? Original { get; init; }
+
     public static CompiledMutant FromErrors(IReadOnlyList<CompileError> errors) =>
         new(Image: null, errors, IsProbed: false);
 }

@@ -30,7 +30,7 @@ internal sealed record ForkOrigin(int Version, string System, Dictionary<string,
     public static ForkOrigin Of(string system, string ownScenarios)
     {
         Dictionary<string, string> ownFiles = new() { [ForkFolder.OwnScenariosOf(system)] = ownScenarios };
-        var paths = SystemSources.FindNeededFiles([system], ownFiles)
+        var paths = SourceSet.Library.FindNeededFiles([system], ownFiles)
             .Intersect(SystemSources.Paths).Order(StringComparer.Ordinal);
         return new(CurrentVersion, system, paths.ToDictionary(path => path, path => SystemSources.Read(path)!));
     }

@@ -165,15 +165,6 @@ public sealed class ForkTests : IDisposable
         Assert.Equal((PathOf(Server), LineOf("Missing();")), (error.File, error.Line));
     }
 
-    [Fact]
-    public void An_update_of_the_readers_own_line_no_longer_fits()
-    {
-        MakeOlder(CountOnce, "Older();");
-        Edit(Server, "Older();", "Mine();");
-
-        Assert.Contains(PathOf(Server), Assert.Throws<ArgumentException>(Read).Message, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("")]
     [InlineData("[]")]

@@ -6,13 +6,16 @@ namespace Workbook.Mutants;
 /// <summary>The files that a reader has changed, in a cell or in a fork.</summary>
 /// <param name="System">The edited system. With edits in several, it is the first one's.</param>
 /// <param name="TextByFile">The whole text of each changed or new file.</param>
-/// <param name="Fork">The folder from which the files come; null for a cell's edits.</param>
-internal sealed partial record EditSet(string System, Dictionary<string, string> TextByFile, ForkFolder? Fork = null)
+/// <param name="Fork">The fork from which the files come; null for a cell's edits.</param>
+internal sealed partial record EditSet(string System, Dictionary<string, string> TextByFile, ForkBasis? Fork = null)
 {
     private readonly Lazy<List<string>> _changedFiles = new(() => [.. TextByFile
         .Where(file => !ForkFolder.IsOwnScenarios(file.Key))
-        .Where(file => !ChangedCode.IsSame(SystemSources.Read(file.Key) ?? "", file.Value))
+        .Where(file => !ChangedCode.IsSame(SourcesOf(Fork).Read(file.Key) ?? "", file.Value))
         .Select(file => file.Key)]);
+
+    /// <summary>The files before the edits.</summary>
+    public SourceSet Sources => SourcesOf(Fork);
 
     /// <summary>Whether only layout, comments and the reader's own scenarios differ.</summary>
     public bool IsUnchanged => _changedFiles.Value.Count == 0;
@@ -25,13 +28,14 @@ internal sealed partial record EditSet(string System, Dictionary<string, string>
         TextByFile.Where(file => ForkFolder.IsOwnScenarios(file.Key)).Select(file => file.Value));
 
     /// <summary>The name under which the reader knows a file.</summary>
-    public string Locate(string file) => Fork?.Locate(file) ?? file;
+    public string Locate(string file) => Fork?.Folder.Locate(file) ?? file;
 
     /// <summary>The changed lines, file by file: first those of the fork, and then a cell's.</summary>
     public IEnumerable<string> DescribeChanges() =>
         from file in _changedFiles.Value
-        let textBeforeCell = Fork?.Changes.GetValueOrDefault(file) ?? SystemSources.Read(file) ?? ""
-        from hunk in (Fork?.DescribeHunks(file) ?? []).Concat(TextDiff.DescribeHunks(textBeforeCell, TextByFile[file]))
+        let forksText = Fork?.Changes.GetValueOrDefault(file)
+        let forksHunks = forksText is null ? [] : Fork!.Folder.DescribeHunks(file)
+        from hunk in forksHunks.Concat(TextDiff.DescribeHunks(forksText ?? Sources.Read(file) ?? "", TextByFile[file]))
         select $"{file}, {hunk}";
 
     /// <summary>Returns these edits, and one more.</summary>
@@ -39,7 +43,7 @@ internal sealed partial record EditSet(string System, Dictionary<string, string>
     public EditSet Add(string file, string old, string @new)
     {
         file = file.Replace('\\', '/');
-        var text = TextByFile.GetValueOrDefault(file) ?? SystemSources.Read(file)
+        var text = TextByFile.GetValueOrDefault(file) ?? Sources.Read(file)
             ?? throw new ArgumentException(DescribeMissingFile(file));
         if (old.Length == 0) throw new ArgumentException("The old text is empty; copy the text that you change.");
 
@@ -55,28 +59,30 @@ internal sealed partial record EditSet(string System, Dictionary<string, string>
         };
     }
 
-    private static string DescribeMissingFile(string file)
+    private static SourceSet SourcesOf(ForkBasis? fork) => fork?.Sources ?? SourceSet.Library;
+
+    [GeneratedRegex(@"\bObserve<(\w+)>")]
+    private static partial Regex ObservedEventPattern();
+
+    private string DescribeMissingFile(string file)
     {
         var fileName = file.Split('/')[^1];
-        var similarPath = SystemSources.Paths
+        var similarPath = Sources.Paths
             .FirstOrDefault(path => path.EndsWith($"/{fileName}", StringComparison.OrdinalIgnoreCase));
         return similarPath is not null
             ? $"There is no file {file}; write {similarPath}."
             : $"There is no file {file}; name one under lib/Workbook/Systems, such as Raft/RaftLog.cs.";
     }
 
-    [GeneratedRegex(@"\bObserve<(\w+)>")]
-    private static partial Regex ObservedEventPattern();
-
     private bool IsCheck(string file)
     {
         if (file.Contains("/Scenarios/", StringComparison.Ordinal)) return true;
-        if (SystemSources.Read(file) is not { } original)
+        if (Sources.Read(file) is not { } original)
             return TextByFile[file].Contains(nameof(Check.ScenarioRun), StringComparison.Ordinal);
 
         var scenarios = $"{SystemSources.SystemOf(file)}/Scenarios/";
-        return SystemSources.Paths.Where(path => path.StartsWith(scenarios, StringComparison.Ordinal))
-            .SelectMany(path => ObservedEventPattern().Matches(SystemSources.Read(path)!))
+        return Sources.Paths.Where(path => path.StartsWith(scenarios, StringComparison.Ordinal))
+            .SelectMany(path => ObservedEventPattern().Matches(Sources.Read(path)!))
             .Select(observed => $@"(?<!//.*)\bnew {observed.Groups[1].Value}\(")
             .Any(creation => Regex.Count(TextByFile[file], creation) < Regex.Count(original, creation));
     }

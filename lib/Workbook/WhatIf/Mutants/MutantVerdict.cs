@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Mutation;
 using Workbook.Sim;
 
 namespace Workbook.Mutants;
@@ -144,8 +145,9 @@ public sealed class MutantVerdict : IDisplay
             if (Kind is Judgment.Stuck or Judgment.Crashes)
                 notes += $"\nWe found nothing unsafe in {Words.Count(Runs, "run")}, "
                     + "but the edit's safety is still open.";
-            if (Kind == Judgment.DoesNotCompile && IsOutdatedFork)
+            if (Kind == Judgment.DoesNotCompile && Fork is { Folder.IsOutdated: true })
                 notes += "\nThe workbook has changed this system since you forked it, so your edit may no longer fit.";
+            if (Kind != Judgment.DoesNotCompile && !IsUnchanged) notes += Fork?.Note;
             var unreached = string.Join(" or ", UnreachedChanges.Take(MaxNamedPlaces));
             if (Kind is > Judgment.Endless and < Judgment.NotReached && unreached.Length > 0)
                 notes += $"\nNo run reached your change in {unreached}.";
@@ -163,7 +165,8 @@ public sealed class MutantVerdict : IDisplay
     /// <summary>Whether the code is the library's, apart from layout and comments.</summary>
     internal bool IsUnchanged { get; init; }
 
-    internal bool IsOutdatedFork { get; init; }
+    /// <summary>How a fork was compiled; null for a cell's edits.</summary>
+    internal ForkBasis? Fork { get; set; }
 
     /// <summary>Why there is no verdict, although the edit has broken no run; or null.</summary>
     internal string? Doubt { get; init; }
@@ -188,7 +191,9 @@ public sealed class MutantVerdict : IDisplay
     {
         if (runs < 0)
             throw new ArgumentOutOfRangeException(nameof(runs), runs, "Give a number of runs that is 0 or more.");
-        return Search?.Play(runs) ?? this;
+        var verdict = Search?.Play(runs) ?? this;
+        verdict.Fork = Fork;
+        return verdict;
     }
 
     /// <inheritdoc/>

@@ -9,8 +9,6 @@ internal static class UsualLoad
         ["ChainReplication"] = "ChainCluster",
         ["MapReduce"] = "Workbook.MapReduce.Cluster.MapReduceCluster",
         ["Paxos"] = "MultiPaxosCluster",
-        // A store on top says more than a bare group.
-        ["Raft"] = "Workbook.KeyValue.KeyValueCluster",
         ["Seats"] = "SeatCluster",
         ["Spark"] = "Workbook.Spark.Cluster.SparkShell",
         ["Transactions"] = "TransactionCluster",
@@ -18,7 +16,12 @@ internal static class UsualLoad
     };
 
     /// <summary>An expression in the system's namespace.</summary>
-    public static string CodeFor(string system) => system switch
+    /// <remarks>For Raft, a store on top says more than a bare group.</remarks>
+    public static string CodeFor(string system) =>
+        system == "Raft" ? "new Workbook.KeyValue.KeyValueCluster().Measure()" : CodeWithoutOtherSystems(system);
+
+    /// <summary>An expression in the system's namespace that needs no system on top of it.</summary>
+    public static string CodeWithoutOtherSystems(string system) => system switch
     {
         "Limits" or "Threads" => "\"This system has no clients. A fork can return another value from Cost.\"",
         "Redis" => "new RedisTrial(1UL, waitsForReplica: true).Measure()",
