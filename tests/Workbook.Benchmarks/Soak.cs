@@ -48,7 +48,7 @@ internal static class Soak
         HashSet<string> wanted = [], met = [];
         for (var seed = first; runs < maxRuns && Environment.CpuUsage.TotalTime - begun < time; seed++, runs++)
         {
-            var played = Play(name, play, Schedule.FromSeed(seed) with { Trace = TraceLimit.Off });
+            var played = Play(name, play, Harsh(seed) with { Trace = TraceLimit.Off });
             if (played.Message is not null) failures.Add((seed, played.Property, played.Run.Events));
             wanted.UnionWith(played.SometimesProperties);
             met.UnionWith(played.SometimesReached);
@@ -67,12 +67,14 @@ internal static class Soak
         return failures.Count == 0;
     }
 
+    private static Schedule Harsh(ulong seed) => Schedule.FromSeed(seed) with { IsHarsh = true };
+
     private static void Report(string name, Func<Schedule, ScenarioRun> play, ulong seed, int count)
     {
-        var failing = Play(name, play, seed);
+        var failing = Play(name, play, Harsh(seed));
         var smallest = Shrink.Run(
             failing.WithFaults is null ? failing with { WithSchedule = Again } : failing, 2 * Shrink.MaxReplays);
-        Console.WriteLine($"  {count:N0} like {name}({seed}): {smallest.Message}");
+        Console.WriteLine($"  {count:N0} like {name}(\"{Harsh(seed)}\"): {smallest.Message}");
         if (smallest.WithFaults is not null) return;
         Console.WriteLine($"    {smallest.Faults.Count:N0} steps: {string.Join("; ", smallest.Faults.Take(40))}");
         Console.WriteLine($"    {name}(\"{smallest.Run.Schedule}\")");

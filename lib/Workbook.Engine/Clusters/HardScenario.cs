@@ -8,6 +8,12 @@ namespace Workbook.Clusters;
 /// of faults hits the cluster. Then all faults are healed, and every request must get its answer.
 /// The system's own checker judges what the clients saw.
 /// </summary>
+/// <remarks>
+/// Before the last healing, a quorum must answer by itself, while the machines that the cluster
+/// says it tolerates (<see cref="Tolerance"/>) stay faulty. Your own cluster always gets this step.
+/// The course's systems get it under a harsh schedule (<see cref="Schedule.IsHarsh"/>), because a
+/// plain seed names one fixed run of theirs.
+/// </remarks>
 /// <example><code>
 /// var swarm = new Swarm(Request: 4.Milliseconds(), Timeout: 50.Milliseconds());
 /// Explore.Seeds(1000, seed => HardScenario.Play(new ChainCluster(seed: seed), swarm))
@@ -21,6 +27,9 @@ public static class HardScenario
     /// </summary>
     public const string Unrecoverable = "the system is dead for good";
 
+    /// <summary>The situation of a run in which a bare quorum has served its clients.</summary>
+    public const string QuorumServes = "a quorum serves by itself";
+
     /// <summary>Plays the scenario on a cluster that has booted.</summary>
     /// <param name="cluster">The cluster. Its clients do its run's operations.</param>
     /// <param name="swarm">The system's time scales, and the faults that it allows for.</param>
@@ -31,7 +40,8 @@ public static class HardScenario
         var isAnswered = false;
         run.SometimesInTheEnd("a request is answered before the faults end", () => isAnswered);
         if (run.FaultsEnd > run.Now) run.At(run.FaultsEnd.SinceStart, CheckForAnswers);
-        return End(cluster);
+        var testsQuorum = run.Schedule.IsHarsh || !CodePlace.IsLibraryCode(cluster.GetType());
+        return RequireVerdict(RunRecovery(cluster, testsQuorum ? swarm : null));
 
         void CheckForAnswers() => isAnswered = run.Requests.Any(request => request.Answer is not null);
     }
@@ -40,7 +50,7 @@ public static class HardScenario
     /// Waits for the planned faults, heals them all, and judges the run. A missing answer is
     /// excused only if the cluster's state shows that it is dead.
     /// </summary>
-    internal static ScenarioRun End(ICluster cluster) => RequireVerdict(RunRecovery(cluster));
+    internal static ScenarioRun End(ICluster cluster) => RequireVerdict(RunRecovery(cluster, quorumSwarm: null));
 
     /// <summary>A run without a verdict must not count as a correct one.</summary>
     private static ScenarioRun RequireVerdict(ScenarioRun result)
@@ -49,7 +59,8 @@ public static class HardScenario
         return result with { Outcome = outcome, Property = result.Property ?? outcome.Violation?.Property.Name };
     }
 
-    private static ScenarioRun RunRecovery(ICluster cluster)
+    /// <param name="quorumSwarm">The time scales for the quorum's step; null leaves it out.</param>
+    private static ScenarioRun RunRecovery(ICluster cluster, Swarm? quorumSwarm)
     {
         // If the cluster calls itself unrecoverable when the faults end, it must stay so.
         string? causeOfDeath = null;
@@ -57,6 +68,7 @@ public static class HardScenario
         {
             if (run.FaultsEnd > run.Now) run.RunFor(run.FaultsEnd - run.Now);
             causeOfDeath = cluster.UnrecoverableReason;
+            if (causeOfDeath is null && quorumSwarm is not null) cluster.ServeWithQuorum(quorumSwarm);
         });
 
         if (cluster.UnrecoverableReason is null)

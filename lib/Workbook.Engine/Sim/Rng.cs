@@ -118,7 +118,14 @@ public sealed class Rng
     /// <summary>
     /// A length of time from <paramref name="min"/> up to, not including, <paramref name="max"/>.
     /// </summary>
-    public TimeSpan Next(TimeSpan min, TimeSpan max) => new(min.Ticks + (long)(NextDouble() * (max - min).Ticks));
+    public TimeSpan Next(TimeSpan min, TimeSpan max)
+    {
+        var share = DrawsShortTimes ? NextDouble() / 50 : NextDouble();
+        return new(min.Ticks + (long)(share * (max - min).Ticks));
+    }
+
+    /// <summary>Whether lengths of time come only from the first fiftieth of their range.</summary>
+    internal bool DrawsShortTimes { get; set; }
 
     /// <summary>Picks an item uniformly at random. The list must not be empty.</summary>
     public T Pick<T>(IReadOnlyList<T> items) => items[Next(items.Count)];

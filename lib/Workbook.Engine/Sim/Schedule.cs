@@ -45,6 +45,12 @@ public sealed record Schedule
     /// </summary>
     public MessageSet? Messages { get; init; }
 
+    /// <summary>
+    /// Whether the hard scenario also attacks leases, and demands answers from a bare quorum. Some
+    /// seeds then get other faults. As text: <c>seed 7 harsh</c>.
+    /// </summary>
+    public bool IsHarsh { get; init; }
+
     internal PriorityRule? Priority { get; init; }
 
     internal ChoiceRule? Choice { get; init; }

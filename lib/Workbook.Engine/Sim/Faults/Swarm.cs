@@ -48,7 +48,8 @@ public enum FaultKinds
 /// So faults land inside requests and inside recoveries, and machines return just as the others
 /// give up on them. With an even seed, all faults have fixed times. With an odd seed, most of them
 /// wait until a machine does something rare, and hit it just then. For a protocol that is over
-/// after a few dozen messages, set <see cref="During"/>.
+/// after a few dozen messages, set <see cref="During"/>. Under a harsh schedule
+/// (<see cref="Schedule.IsHarsh"/>), three seeds in ten get a series of attacks on leases instead.
 /// </remarks>
 /// <param name="Request">The time that a quick request takes without faults; above 0.</param>
 /// <param name="Timeout">
@@ -133,7 +134,7 @@ public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
         var swarmIndex = run.Swarms.Count;
         run.Swarms.Add(this);
         if (During is { } during) return new ShortSwarmPlan(this, swarmIndex, run, during).Draw();
-        return new SwarmPlan(this, run).Draw();
+        return FailoverFault.DrawPlan(this, run) ?? new SwarmPlan(this, run).Draw();
     }
 
     internal bool AllowsCrashOf(NodeId node) => Crashing is null || Crashing.Contains(node);

@@ -31,6 +31,9 @@ public sealed partial class AuroraDatabase(
     private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Instant _leaseUntil;
 
+    /// <summary>When the control plane last answered, or else when this database booted.</summary>
+    private Instant _controlHeardAt;
+
     /// <summary>Rises whenever the cache is emptied, so that older reads can be ignored.</summary>
     private int _cacheGeneration;
 
@@ -47,7 +50,11 @@ public sealed partial class AuroraDatabase(
     public IReadOnlyDictionary<int, Page> Cache => _cache;
 
     /// <inheritdoc/>
-    protected override void Start() => After(options.HeartbeatInterval / 10, SendHeartbeat);
+    protected override void Start()
+    {
+        _controlHeardAt = Now;
+        After(options.HeartbeatInterval / 10, SendHeartbeat);
+    }
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -78,8 +85,13 @@ public sealed partial class AuroraDatabase(
         Spawn(async () =>
         {
             var sentAt = Now;
-            var writer = await Call<GetWriterReply>(control, new GetWriter(Incarnation), options.FailureTimeout);
-            if (writer is null || writer.Epoch < Epoch) return;
+
+            // A database that hears nothing must not look alive, so it only asks, as a client does.
+            var mayBeDeaf = Now - _controlHeardAt > 4 * options.FailureTimeout;
+            var request = new GetWriter(mayBeDeaf ? null : Incarnation);
+            var writer = await Call<GetWriterReply>(control, request, options.FailureTimeout);
+            if (writer is not null) _controlHeardAt = Now;
+            if (writer is null || mayBeDeaf || writer.Epoch < Epoch) return;
 
             if (writer.Epoch == Epoch)
             {

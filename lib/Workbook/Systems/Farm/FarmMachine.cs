@@ -138,9 +138,11 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         {
             var sentAt = Now;
             var answer = await Call<Message>(_manager, new RenewLease(Incarnation), FarmMaster.LeaseTime);
-            if (answer is Lease lease && lease.Configuration == _configuration.Number)
-                _leaseUntil = sentAt + FarmMaster.LeaseTime;
             if (answer is Expelled) Halt("it was expelled; boot it again, and it joins");
+            if (answer is not Lease lease) return;
+
+            if (lease.Configuration == _configuration.Number) _leaseUntil = sentAt + FarmMaster.LeaseTime;
+            Send(_manager, new LeaseGrant(Incarnation));
         });
     }
 

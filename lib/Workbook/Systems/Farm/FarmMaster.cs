@@ -14,7 +14,15 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
     internal static readonly TimeSpan LeaseTime = 10.Milliseconds();
     internal static readonly TimeSpan HeartbeatInterval = 2.Milliseconds();
 
+    /// <summary>
+    /// A lease may have been renewed just before its machine was expelled. Each clock may drift by
+    /// 10 %, so the manager allows a quarter more for it to end.
+    /// </summary>
+    private static readonly TimeSpan LongestLease = 1.25 * LeaseTime;
+
     private readonly FarmConfiguration _initialConfiguration = initialConfiguration;
+
+    /// <summary>When each machine last granted the manager a lease, and its boot count then.</summary>
     private readonly Dictionary<NodeId, (Instant At, long Incarnation)> _lastHeartbeats = [];
 
     /// <summary>The decisions that some member may not have heard yet.</summary>
@@ -37,20 +45,25 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
     protected override void Start()
     {
         Configuration = new Journal<FarmConfiguration>(Disk).Read().LastOrDefault(_initialConfiguration);
+
+        // The first handshake begins only after a heartbeat's interval.
         foreach (var machine in _initialConfiguration.Machines)
-            _lastHeartbeats[machine] = (Now, Configuration.Incarnations[machine]);
+            _lastHeartbeats[machine] = (Now + HeartbeatInterval, Configuration.Incarnations[machine]);
         Spawn(WatchMachines);
     }
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is not RenewLease heartbeat) return;
-        _lastHeartbeats[from] = (Now, heartbeat.Incarnation);
+        if (message is RenewLease request) from.Reply(AnswerLeaseRequest(from, request.Incarnation));
+        if (message is LeaseGrant grant) _lastHeartbeats[from] = (Now, grant.Incarnation);
+    }
 
-        // A rebooted machine gets no answer until a new configuration has taken it in.
-        if (Configuration.Incarnations[from] != heartbeat.Incarnation) return;
-        from.Reply(Configuration.Machines.Contains(from) ? new Lease(Configuration.Number) : new Expelled());
+    /// <summary>A rebooted machine gets no lease until a new configuration has taken it in.</summary>
+    private Message AnswerLeaseRequest(NodeId machine, long incarnation)
+    {
+        if (Configuration.Incarnations[machine] != incarnation) return new Lease(Configuration: null);
+        return Configuration.Machines.Contains(machine) ? new Lease(Configuration.Number) : new Expelled();
     }
 
     /// <summary>
@@ -131,7 +144,7 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
         if (await CallAllMembers<ConfigurationAck>(_ => new NewConfiguration(next)) is null) return false;
 
         // An expelled machine that is still alive stops when its lease ends.
-        if (rules.PreciseMembership) await Sleep(LeaseTime);
+        if (rules.PreciseMembership) await Sleep(LongestLease);
         var repliesByMachine =
             await CallAllMembers<Known>(machine => new Drain(next.Number, next.Joining.Contains(machine)));
         if (repliesByMachine is null) return false;

@@ -111,14 +111,26 @@ public sealed record LockReply(string Transaction, bool IsLocked) : Message
     public string? Refusal { get; init; }
 }
 
-/// <summary>A machine's heartbeat to the configuration manager.</summary>
+/// <summary>
+/// A machine asks the configuration manager for a lease. Leases are mutual, and this is the first
+/// message of the three-way handshake that renews both (§5.1).
+/// </summary>
 /// <param name="Incarnation">
 /// The sender's boot count. A rebooted machine has forgotten the transactions that it ran.
 /// </param>
 public sealed record RenewLease(long Incarnation) : Message;
 
-/// <summary>The manager renews the machine's lease.</summary>
-public sealed record Lease(long Configuration) : Message;
+/// <summary>The manager renews the machine's lease, and asks for a lease in return.</summary>
+/// <param name="Configuration">
+/// The configuration in which the lease holds; null if the machine is not a member yet.
+/// </param>
+public sealed record Lease(long? Configuration) : Message;
+
+/// <summary>
+/// The machine renews the manager's lease. Only this proves that the machine can also receive.
+/// </summary>
+/// <param name="Incarnation">The sender's boot count.</param>
+public sealed record LeaseGrant(long Incarnation) : Message;
 
 /// <summary>
 /// The manager has assumed that the machine failed, and the others go on without it (§5.2).

@@ -32,5 +32,11 @@ public sealed record SlotsChosen(IReadOnlyList<SlotProposal> Proposals) : Messag
 /// <summary>The leader is alive, and this is the highest slot that it knows to be chosen.</summary>
 public sealed record Heartbeat(long Number, long HighestChosen) : Message;
 
+/// <summary>A server misses its leader, and asks whether it still hears the others.</summary>
+public sealed record RollCall : Message;
+
+/// <summary>The answer to a <see cref="Heartbeat"/> or a <see cref="RollCall"/>.</summary>
+public sealed record Present : Message;
+
 /// <summary>A server asks for the chosen proposals from this slot on.</summary>
 public sealed record CatchUp(long From) : Message;

@@ -28,6 +28,7 @@ public sealed partial class MultiPaxosServer
     private void OnHeartbeat(Heartbeat heartbeat, NodeId from)
     {
         if (!TryPromise(heartbeat.Number, from)) return;
+        Send(from, new Present());
         if (heartbeat.HighestChosen > LastAppliedSlot) Send(from, new CatchUp(LastAppliedSlot + 1));
     }
 

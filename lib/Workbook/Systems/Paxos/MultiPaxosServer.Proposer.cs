@@ -9,7 +9,6 @@ public sealed partial class MultiPaxosServer
 {
     private readonly Dictionary<NodeId, PromiseSlots> _promiseByServer = [];
     private readonly SortedDictionary<long, OpenSlot> _openSlots = [];
-    private TimerHandle? _timer;
     private NodeId? _leader;
     private long _lastSlot;
 
@@ -48,6 +47,8 @@ public sealed partial class MultiPaxosServer
     private void BecomeLeader()
     {
         _leader = Self;
+        _wantsToLead = false;
+        foreach (var server in _promiseByServer.Keys) _heardAtByServer[server] = Now;
         RecordEvent(new BecameLeader(ProposalNumber));
 
         var reports = _promiseByServer.Values.SelectMany(promise => promise.Accepted);
@@ -109,6 +110,12 @@ public sealed partial class MultiPaxosServer
     /// </summary>
     private void SendHeartbeats()
     {
+        if (!HearsMajority(within: 2 * _options.LeaderTimeout))
+        {
+            StepDown();
+            return;
+        }
+
         foreach (var server in OtherServers) Send(server, new Heartbeat(ProposalNumber, _highestChosenSlot));
 
         var overdueSlots = _openSlots.Values.Where(slot => Now - slot.ProposedAt >= _options.HeartbeatInterval);
@@ -130,22 +137,6 @@ public sealed partial class MultiPaxosServer
         _promiseByServer.Clear();
         _openSlots.Clear();
         AwaitLeader();
-    }
-
-    private void Follow(NodeId leader)
-    {
-        Assert(ProposalNumber == 0);
-        _leader = leader;
-        AwaitLeader();
-    }
-
-    /// <summary>The random timeout makes a duel between two servers unlikely (§2.4).</summary>
-    private void AwaitLeader() => SetTimer(Random.Next(_options.LeaderTimeout, 2 * _options.LeaderTimeout), Campaign);
-
-    private void SetTimer(TimeSpan delay, Action action)
-    {
-        _timer?.Cancel();
-        _timer = After(delay, action);
     }
 
     /// <summary>A slot in phase 2, with the servers that have accepted its proposal.</summary>

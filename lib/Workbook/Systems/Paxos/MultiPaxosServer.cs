@@ -55,6 +55,8 @@ public sealed partial class MultiPaxosServer : Process
             case Refused refused: RaisePromise(refused.Promised); break;
             case SlotsChosen chosen: Learn(chosen.Proposals); break;
             case Heartbeat heartbeat: OnHeartbeat(heartbeat, from); break;
+            case RollCall: Send(from, new Present()); break;
+            case Present: OnPresent(from); break;
             case CatchUp catchUp: OnCatchUp(catchUp, from); break;
             case KeyValueRequest request: OnRequest(request, from); break;
         }

@@ -104,6 +104,10 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => [.. Storage, .. Databases];
 
+    /// <summary>Writes go on without any two storage nodes (§2.1), with any one database.</summary>
+    protected override IEnumerable<Tolerance> ListTolerances() =>
+        [new(Storage, Count: 2), Tolerance.AllButOne(Databases)];
+
     /// <inheritdoc/>
     protected override string ProgressRequirement =>
         "A write needs a writer that holds the control plane's lease, and 4 of the 6 storage nodes.";

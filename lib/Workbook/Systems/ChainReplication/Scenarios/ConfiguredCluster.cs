@@ -42,6 +42,16 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <inheritdoc/>
     public override string? UnrecoverableReason => CanRecover() ? null : DescribeLoss();
 
+    /// <summary>
+    /// One member with the data is enough. Servers are assumed to stop when they fail (§2), so a
+    /// deaf one is not tolerated.
+    /// </summary>
+    protected override IEnumerable<Tolerance> ListTolerances() =>
+    [
+        Tolerance.AllButOne(Servers, MachineFaults.Dead | MachineFaults.CutOff),
+        Tolerance.AllButOne([.. _master.DurableConfiguration.Servers.Where(HasData)]),
+    ];
+
     /// <inheritdoc/>
     protected override string ProgressRequirement =>
         "A write needs every member, and only the master can remove one that has failed, or renew a lease.";

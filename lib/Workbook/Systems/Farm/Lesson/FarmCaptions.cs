@@ -54,7 +54,7 @@ internal sealed class FarmCaptions(FarmCluster farm, bool showsVersions)
         if (record is { Kind: TraceKind.Delivered, Message: Decisions decisions })
             return ExplainRecovery(record.Node, decisions);
         if (record is not { Kind: TraceKind.Sent, Message: { } message }) return null;
-        if (message is RenewLease or Lease) return null;
+        if (message is RenewLease or Lease or LeaseGrant) return null;
 
         _sendCounts[message] = _sendCounts.GetValueOrDefault(message) + 1;
         if (_sendCounts[message] > 1) return null;

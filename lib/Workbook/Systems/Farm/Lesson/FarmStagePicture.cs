@@ -67,7 +67,7 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
     /// <summary>Notices a client's next step, a restarted server, and installed writes.</summary>
     public void Observe(TraceRecord record)
     {
-        var isRoutine = record.Event is null && record.Message is (null or RenewLease or Lease);
+        var isRoutine = record.Event is null && record.Message is (null or RenewLease or Lease or LeaseGrant);
         if (!isRoutine) _cache = null;
 
         if (record.Node.Name is not { } name) return;

@@ -9,7 +9,8 @@ internal static class FarmDiagrams
     public static TraceView View { get; } = new()
     {
         Title = "FaRM",
-        Shows = message => message is not (RenewLease or Lease or HardwareAck or WriteRecord { Record: Truncate }),
+        Shows = message =>
+            message is not (RenewLease or Lease or LeaseGrant or HardwareAck or WriteRecord { Record: Truncate }),
         Label = LabelOf,
         Mark = record => record.Event is OutcomeReported report ? report.Outcome : record.Text,
         Describes = record => record.Kind == TraceKind.Note

@@ -87,6 +87,10 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     internal PaxosObserver Observer { get; }
 
     /// <inheritdoc/>
+    protected override IEnumerable<Tolerance> ListTolerances() =>
+        [Tolerance.Minority(Acceptors), Tolerance.AllButOne(Proposers)];
+
+    /// <inheritdoc/>
     protected override string ProgressRequirement =>
         $"A proposer needs a majority: {Acceptors.Count / 2 + 1} of the {Acceptors.Count} acceptors.";
 

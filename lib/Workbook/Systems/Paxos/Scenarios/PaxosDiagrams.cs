@@ -27,7 +27,7 @@ internal static class PaxosDiagrams
     public static TraceView StoreView { get; } = View with
     {
         Title = "A store on Multi-Paxos",
-        Shows = message => message is not Heartbeat,
+        Shows = message => message is not (Heartbeat or RollCall or Present),
         HidesOwnMessages = true,
         Describes = record => DescribeMessage(record.Message, record.Node, record.Peer) ?? StoreWords.Describe(record),
     };
@@ -99,6 +99,8 @@ internal static class PaxosDiagrams
         SlotsChosen { Proposals: [var proposal] } => $"slot {proposal.Slot} is chosen",
         SlotsChosen chosen => $"{chosen.Proposals.Count} slots are chosen",
         Heartbeat => "heartbeat",
+        RollCall => "do you hear me?",
+        Present => "I hear you",
         CatchUp catchUp => $"slots from {catchUp.From}?",
         _ => StoreWords.Of(message),
     };

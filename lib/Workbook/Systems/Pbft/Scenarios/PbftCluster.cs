@@ -119,6 +119,10 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
         }
     }
 
+    /// <summary>The liars count among the f faulty replicas.</summary>
+    protected override IEnumerable<Tolerance> ListTolerances() =>
+        [new(Liars, Liars.Count), new([.. Servers.Except(Liars)], Group.F - Liars.Count)];
+
     /// <inheritdoc/>
     protected override string ProgressRequirement =>
         $"A request needs a quorum of {Group.Quorum} replicas, and its client needs {Group.F + 1} equal replies.";

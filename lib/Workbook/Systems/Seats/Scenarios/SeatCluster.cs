@@ -77,6 +77,10 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     /// <summary>The servers that run, and believe that they lead.</summary>
     public IEnumerable<SeatServer> Leaders => RunningServers.Where(server => server.Role == SeatRole.Leader);
 
+    /// <summary>A deaf leader never steps down, so it is not tolerated.</summary>
+    protected override IEnumerable<Tolerance> ListTolerances() =>
+        [new(Servers, Servers.Count - VotesNeeded, MachineFaults.Dead | MachineFaults.CutOff)];
+
     /// <inheritdoc/>
     protected override string ProgressRequirement =>
         $"A sale needs the votes of {VotesNeeded} of the {Servers.Count} servers.";

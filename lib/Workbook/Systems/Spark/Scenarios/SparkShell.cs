@@ -49,6 +49,10 @@ public sealed class SparkShell : Cluster<SparkShell>
     protected override bool AreClientsServers => true;
 
     /// <inheritdoc/>
+    protected override IEnumerable<Tolerance> ListTolerances() =>
+        [Tolerance.AllButOne([.. Run.Nodes.Select(node => node.Id).Except([SparkMachines.Driver])])];
+
+    /// <inheritdoc/>
     protected override string ProgressRequirement => SparkCluster.Requirement;
 
     /// <summary>
@@ -120,6 +124,7 @@ public sealed class SparkShell : Cluster<SparkShell>
         {
             var failure = $"no answer: {exception.Message}";
             _failures.Add(failure);
+            Run[SparkMachines.Driver].HasLastRequestFailed = true;
             return failure;
         }
     }

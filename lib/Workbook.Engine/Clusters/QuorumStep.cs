@@ -1,0 +1,155 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Clusters;
+
+/// <summary>
+/// The step of the <see cref="HardScenario"/> in which only a quorum works. As many machines fail as
+/// the cluster tolerates, in the middle of some requests. Every open request of the other clients
+/// must then end, and each of those clients must write and read with success.
+/// </summary>
+/// <param name="waitLimit">The longest wait without progress.</param>
+internal sealed class QuorumStep(
+    Simulation run,
+    Swarm swarm,
+    Func<IEnumerable<Tolerance>> listTolerances,
+    Func<IEnumerable<ClientOperation>> listRequests,
+    TimeSpan waitLimit)
+{
+    private static readonly Property Availability = new(
+        "Availability",
+        "Requests succeed while only the machines that the design needs are working.",
+        "A quorum is not enough",
+        PropertyKind.Liveness);
+
+    private readonly Rng _random = run.Random.Fork("quorum");
+    private readonly OrderedDictionary<NodeId, MachineFaults> _outageByMachine = [];
+    private Instant _lastProgress;
+
+    public void Play()
+    {
+        DrawOutages();
+        if (_outageByMachine.Count == 0) return;
+
+        var hasServed = false;
+        run.SometimesInTheEnd(HardScenario.QuorumServes, () => hasServed);
+        foreach (var requests in listRequests().GroupBy(request => request.Client).ToList())
+            run.Ask(_random.Pick([.. requests]));
+        run.RunFor(_random.Next(TimeSpan.Zero, 2 * swarm.Request));
+        if (run.IsTruncated || !AreOutagesTolerated()) return;
+
+        foreach (var (machine, outage) in _outageByMachine) Begin(outage, machine);
+        _lastProgress = run.Now;
+        var clients = ListWorkingRequests().Select(request => request.Client).Distinct().ToList();
+        hasServed = clients.Count > 0
+            && AwaitOpenRequests()
+            && clients.All(client => AwaitSuccess(client, isRead: false) && AwaitSuccess(client, isRead: true));
+    }
+
+    private void DrawOutages()
+    {
+        var tolerances = listTolerances().ToList();
+        NodeId[] machines = [.. tolerances.SelectMany(tolerance => tolerance.Machines).Distinct()];
+        _random.Shuffle(machines.AsSpan());
+        foreach (var machine in machines)
+        {
+            var ownTolerances = tolerances.FindAll(tolerance => tolerance.Machines.Contains(machine));
+            if (ownTolerances.Exists(tolerance => CountFaulty(tolerance) >= tolerance.Count)) continue;
+
+            MachineFaults[] outages = [MachineFaults.Dead, MachineFaults.CutOff, MachineFaults.Deaf];
+            var allowed = Array.FindAll(outages, outage => ownTolerances.TrueForAll(own => own.Faults.HasFlag(outage)));
+            if (allowed.Length > 0) _outageByMachine[machine] = _random.Pick(allowed);
+        }
+    }
+
+    private int CountFaulty(Tolerance tolerance) => tolerance.Machines.Count(_outageByMachine.ContainsKey);
+
+    /// <summary>A change that was under way may have made a faulty machine indispensable.</summary>
+    private bool AreOutagesTolerated()
+    {
+        var tolerances = listTolerances().ToList();
+        return tolerances.TrueForAll(tolerance => CountFaulty(tolerance) <= tolerance.Count)
+            && !_outageByMachine.Keys.Except(tolerances.SelectMany(tolerance => tolerance.Machines)).Any();
+    }
+
+    private void Begin(MachineFaults outage, NodeId machine)
+    {
+        switch (outage)
+        {
+            case MachineFaults.Dead:
+                run.Crash(machine);
+                break;
+            case MachineFaults.CutOff:
+                run.Isolate(machine);
+                break;
+            case MachineFaults.Deaf:
+                foreach (var other in run.Nodes.Where(node => node.Id != machine)) run.CutOneWay(other.Id, machine);
+                break;
+        }
+    }
+
+    private IEnumerable<ClientOperation> ListWorkingRequests() =>
+        listRequests().Where(request => !_outageByMachine.ContainsKey(request.Client));
+
+    /// <returns>False if the requests are excused, or the run is cut off.</returns>
+    private bool AwaitOpenRequests()
+    {
+        while (true)
+        {
+            var clients = ListWorkingRequests().Select(request => request.Client).ToHashSet();
+            var open = run.OpenRequests.FindAll(request => clients.Contains(request.Operation.Client));
+            if (open is not [var oldest, ..]) return true;
+
+            run.RunUntil(() => !oldest.IsOpen, swarm.Timeout);
+            if (open.Exists(request => !request.IsOpen)) _lastProgress = run.Now;
+            if (oldest.IsOpen && !MayWaitLonger($"{oldest.Operation.Client} has no answer to", oldest)) return false;
+        }
+    }
+
+    /// <summary>An answer may be a failure, so the client asks until it has a success.</summary>
+    /// <inheritdoc cref="AwaitOpenRequests"/>
+    private bool AwaitSuccess(NodeId client, bool isRead)
+    {
+        while (true)
+        {
+            var choices = ListWorkingRequests().Where(choice => choice.Client == client && choice.IsRead == isRead);
+            if (choices.ToList() is not [_, ..] operations) return true;
+
+            run[client].HasLastRequestFailed = false;
+            var request = run.Ask(_random.Pick(operations));
+            while (!run.RunUntil(() => !request.IsOpen, swarm.Timeout))
+            {
+                if (!MayWaitLonger($"{client} has no answer to", request)) return false;
+            }
+
+            if (request.Answer is not null && !run[client].HasLastRequestFailed)
+            {
+                _lastProgress = run.Now;
+                return true;
+            }
+
+            run.RunFor(swarm.Timeout / 4);
+            if (!MayWaitLonger($"{client} fails again and again, last with", request)) return false;
+        }
+    }
+
+    /// <exception cref="SimulationException">The time is up.</exception>
+    private bool MayWaitLonger(string problem, ClientRequest request)
+    {
+        if (run.IsTruncated || run.IsAbandoned || !AreOutagesTolerated()) return false;
+        var limit = run.ScaleTimeout(waitLimit);
+        if (run.Now - _lastProgress < limit) return true;
+
+        var outages = Words.List(_outageByMachine.Select(faulty => $"{faulty.Key} is {Describe(faulty.Value)}"));
+        var facts = $"While {outages}, which the design tolerates, {problem} “{request.Operation.Name}”";
+        run.Judge(Properties.CreateTimeoutViolation(Availability, limit, facts));
+        return false;
+    }
+
+    private static string Describe(MachineFaults outage) => outage switch
+    {
+        MachineFaults.Dead => "dead",
+        MachineFaults.CutOff => "cut off",
+        _ => "deaf",
+    };
+}
