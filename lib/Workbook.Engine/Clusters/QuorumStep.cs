@@ -22,23 +22,25 @@ internal sealed class QuorumStep(
         "A quorum is not enough",
         PropertyKind.Liveness);
 
+    private static readonly MachineFaults[] Kinds = [MachineFaults.Dead, MachineFaults.CutOff, MachineFaults.Deaf];
+
     private readonly Rng _random = run.Random.Fork("quorum");
-    private readonly OrderedDictionary<NodeId, MachineFaults> _outageByMachine = [];
+    private readonly OrderedDictionary<NodeId, MachineFaults> _faultByMachine = [];
     private Instant _lastProgress;
 
     public void Play()
     {
-        DrawOutages();
-        if (_outageByMachine.Count == 0) return;
+        DrawFaults();
+        if (_faultByMachine.Count == 0) return;
 
         var hasServed = false;
         run.SometimesInTheEnd(HardScenario.QuorumServes, () => hasServed);
         foreach (var requests in listRequests().GroupBy(request => request.Client).ToList())
             run.Ask(_random.Pick([.. requests]));
         run.RunFor(_random.Next(TimeSpan.Zero, 2 * swarm.Request));
-        if (run.IsTruncated || !AreOutagesTolerated()) return;
+        if (run.IsTruncated || !AreFaultsTolerated()) return;
 
-        foreach (var (machine, outage) in _outageByMachine) Begin(outage, machine);
+        foreach (var (machine, fault) in _faultByMachine) Begin(fault, machine);
         _lastProgress = run.Now;
         var clients = ListWorkingRequests().Select(request => request.Client).Distinct().ToList();
         hasServed = clients.Count > 0
@@ -46,35 +48,38 @@ internal sealed class QuorumStep(
             && clients.All(client => AwaitSuccess(client, isRead: false) && AwaitSuccess(client, isRead: true));
     }
 
-    private void DrawOutages()
+    private void DrawFaults()
     {
         var tolerances = listTolerances().ToList();
-        NodeId[] machines = [.. tolerances.SelectMany(tolerance => tolerance.Machines).Distinct()];
+        if (tolerances.Count == 0 || listRequests().ToList() is not [_, ..] requests) return;
+
+        // Somebody must be left to ask.
+        var sparedClient = _random.Pick(requests).Client;
+        NodeId[] machines = [.. tolerances.SelectMany(tolerance => tolerance.Machines).Except([sparedClient])];
         _random.Shuffle(machines.AsSpan());
         foreach (var machine in machines)
         {
             var ownTolerances = tolerances.FindAll(tolerance => tolerance.Machines.Contains(machine));
             if (ownTolerances.Exists(tolerance => CountFaulty(tolerance) >= tolerance.Count)) continue;
 
-            MachineFaults[] outages = [MachineFaults.Dead, MachineFaults.CutOff, MachineFaults.Deaf];
-            var allowed = Array.FindAll(outages, outage => ownTolerances.TrueForAll(own => own.Faults.HasFlag(outage)));
-            if (allowed.Length > 0) _outageByMachine[machine] = _random.Pick(allowed);
+            var allowed = Array.FindAll(Kinds, kind => ownTolerances.TrueForAll(own => own.Faults.HasFlag(kind)));
+            if (allowed.Length > 0) _faultByMachine[machine] = _random.Pick(allowed);
         }
     }
 
-    private int CountFaulty(Tolerance tolerance) => tolerance.Machines.Count(_outageByMachine.ContainsKey);
+    private int CountFaulty(Tolerance tolerance) => tolerance.Machines.Count(_faultByMachine.ContainsKey);
 
     /// <summary>A change that was under way may have made a faulty machine indispensable.</summary>
-    private bool AreOutagesTolerated()
+    private bool AreFaultsTolerated()
     {
         var tolerances = listTolerances().ToList();
         return tolerances.TrueForAll(tolerance => CountFaulty(tolerance) <= tolerance.Count)
-            && !_outageByMachine.Keys.Except(tolerances.SelectMany(tolerance => tolerance.Machines)).Any();
+            && !_faultByMachine.Keys.Except(tolerances.SelectMany(tolerance => tolerance.Machines)).Any();
     }
 
-    private void Begin(MachineFaults outage, NodeId machine)
+    private void Begin(MachineFaults fault, NodeId machine)
     {
-        switch (outage)
+        switch (fault)
         {
             case MachineFaults.Dead:
                 run.Crash(machine);
@@ -89,7 +94,7 @@ internal sealed class QuorumStep(
     }
 
     private IEnumerable<ClientOperation> ListWorkingRequests() =>
-        listRequests().Where(request => !_outageByMachine.ContainsKey(request.Client));
+        listRequests().Where(request => !_faultByMachine.ContainsKey(request.Client));
 
     /// <returns>False if the requests are excused, or the run is cut off.</returns>
     private bool AwaitOpenRequests()
@@ -136,17 +141,17 @@ internal sealed class QuorumStep(
     /// <exception cref="SimulationException">The time is up.</exception>
     private bool MayWaitLonger(string problem, ClientRequest request)
     {
-        if (run.IsTruncated || run.IsAbandoned || !AreOutagesTolerated()) return false;
+        if (run.IsTruncated || run.IsAbandoned || !AreFaultsTolerated()) return false;
         var limit = run.ScaleTimeout(waitLimit);
         if (run.Now - _lastProgress < limit) return true;
 
-        var outages = Words.List(_outageByMachine.Select(faulty => $"{faulty.Key} is {Describe(faulty.Value)}"));
-        var facts = $"While {outages}, which the design tolerates, {problem} “{request.Operation.Name}”";
+        var faults = Words.List(_faultByMachine.Select(faulty => $"{faulty.Key} is {Describe(faulty.Value)}"));
+        var facts = $"While {faults}, which the design tolerates, {problem} “{request.Operation.Name}”";
         run.Judge(Properties.CreateTimeoutViolation(Availability, limit, facts));
         return false;
     }
 
-    private static string Describe(MachineFaults outage) => outage switch
+    private static string Describe(MachineFaults fault) => fault switch
     {
         MachineFaults.Dead => "dead",
         MachineFaults.CutOff => "cut off",

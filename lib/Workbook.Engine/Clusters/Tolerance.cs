@@ -29,10 +29,10 @@ public enum MachineFaults
 public sealed record Tolerance(IReadOnlyList<NodeId> Machines, int Count, MachineFaults Faults = MachineFaults.Any)
 {
     /// <summary>The system needs a majority of these machines.</summary>
-    public static Tolerance Minority(IReadOnlyList<NodeId> machines, MachineFaults outages = MachineFaults.Any) =>
-        new(machines, (machines.Count - 1) / 2, outages);
+    public static Tolerance Minority(IReadOnlyList<NodeId> machines, MachineFaults faults = MachineFaults.Any) =>
+        new(machines, (machines.Count - 1) / 2, faults);
 
     /// <summary>The system needs just one of these machines.</summary>
-    public static Tolerance AllButOne(IReadOnlyList<NodeId> machines, MachineFaults outages = MachineFaults.Any) =>
-        new(machines, machines.Count - 1, outages);
+    public static Tolerance AllButOne(IReadOnlyList<NodeId> machines, MachineFaults faults = MachineFaults.Any) =>
+        new(machines, machines.Count - 1, faults);
 }

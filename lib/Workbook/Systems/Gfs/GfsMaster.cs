@@ -81,6 +81,9 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
             case HeartBeat heartbeat:
                 from.Reply(OnHeartBeat(heartbeat, from.Node));
                 break;
+            case Handshake:
+                from.Reply(new Done());
+                break;
             case FileOrder order:
                 SpawnChange(order.File, caller, () => ExecuteOrder(order));
                 break;

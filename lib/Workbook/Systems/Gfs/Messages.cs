@@ -182,6 +182,9 @@ public sealed record HeartBeat(
     long Incarnation = 1)
     : Message;
 
+/// <summary>A server that has long heard nothing from the master asks for any answer.</summary>
+public sealed record Handshake : Message;
+
 /// <summary>The master's answer.</summary>
 /// <param name="Extended">
 /// The extended leases, which count from when the server sent the heartbeat.

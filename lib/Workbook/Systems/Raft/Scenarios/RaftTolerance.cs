@@ -17,11 +17,11 @@ internal static class RaftTolerance
         let members = raft.Configuration.Servers
         select raft.Configuration.IsJoint
             ? new Tolerance(members, Count: 0)
-            : Tolerance.Minority(members, ListOutages(raft.Rules));
+            : Tolerance.Minority(members, ListFaults(raft.Rules));
 
     /// <summary>
     /// Under Figure 2 alone, a deaf leader never steps down, and a deaf follower deposes every leader.
     /// </summary>
-    private static MachineFaults ListOutages(RaftRules rules) =>
+    private static MachineFaults ListFaults(RaftRules rules) =>
         rules is { CheckQuorum: true, DenyVotesWhileLeaderIsHeard: true } ? MachineFaults.Any : MachineFaults.Dead | MachineFaults.CutOff;
 }
