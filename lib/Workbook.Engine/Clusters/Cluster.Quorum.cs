@@ -24,6 +24,7 @@ public abstract partial class Cluster<TSelf>
 
     void ICluster.ServeWithQuorum(Swarm swarm)
     {
-        if (Repair()) new QuorumStep(Run, swarm, ListTolerances, ListQuorumRequests, WaitLimit).Play();
+        if (!ListTolerances().Any() || !Repair()) return;
+        new QuorumStep(Run, swarm, ListTolerances, ListQuorumRequests, WaitLimit).Play();
     }
 }

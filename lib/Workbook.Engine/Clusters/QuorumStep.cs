@@ -51,7 +51,7 @@ internal sealed class QuorumStep(
     private void DrawFaults()
     {
         var tolerances = listTolerances().ToList();
-        if (tolerances.Count == 0 || listRequests().ToList() is not [_, ..] requests) return;
+        if (listRequests().ToList() is not [_, ..] requests) return;
 
         // Somebody must be left to ask.
         var sparedClient = _random.Pick(requests).Client;

@@ -14,6 +14,7 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
     private readonly Rng _random = new(fault.Seed);
     private readonly List<Delivery> _messages = [];
     private readonly List<PlannedFault> _effects = [];
+    private List<ClientOperation> _writes = [];
     private bool _awaitsUnusualMessage;
     private bool _hasVictim;
     private TimeSpan _cutStart;
@@ -26,7 +27,11 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
     public void Begin()
     {
         run.Network.Sending += Watch;
-        AskOneOf(run.Operations.Where(operation => !operation.IsRead));
+
+        // A lease often covers only one object, so half of the attacks repeat one kind of write.
+        _writes = [.. ClientOperation.OfClients(run.Operations).Where(operation => !operation.IsRead)];
+        if (_random.Chance(0.5) && DrawOneOf(_writes) is { } model) _writes.RemoveAll(write => write.Name != model.Name);
+        AskOneOf(_writes);
         foreach (var reads in run.Operations.Where(operation => operation.IsRead).GroupBy(read => read.Client))
             AskOneOf(reads);
 
@@ -83,7 +88,8 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
         if (_random.Chance(0.6)) Add(new PartitionFault(_cutStart, fault.Length, nearSide));
         else CutOff(victim, peers, _cutStart);
 
-        // The answer to this request may leave a confirmation in a cache.
+        // The write keeps a lease in use, and the last request may leave a confirmation in a cache.
+        run.At(_random.Next(Now, _cutStart), () => AskIfIdle(DrawOneOf(_writes)));
         var justBeforeCut = _cutStart - _random.Next(_swarm.Request, 4 * _swarm.Request);
         if (justBeforeCut > Now) run.At(justBeforeCut, () => AskIfIdle(loyalRequest));
         StartWriters(nearSide, loyalRequest);
@@ -135,8 +141,7 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
 
     private void StartWriters(NodeId[] nearSide, ClientOperation? loyalRequest)
     {
-        var writesByClient = ClientOperation.OfClients(run.Operations)
-            .Where(operation => !operation.IsRead && !nearSide.Contains(operation.Client))
+        var writesByClient = _writes.Where(write => !nearSide.Contains(write.Client))
             .GroupBy(write => write.Client)
             .ToArray();
         _random.Shuffle(writesByClient.AsSpan());
