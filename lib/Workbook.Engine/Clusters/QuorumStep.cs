@@ -4,9 +4,9 @@ using Workbook.Sim;
 namespace Workbook.Clusters;
 
 /// <summary>
-/// The step of the <see cref="HardScenario"/> in which only a quorum works. As many machines fail as
-/// the cluster tolerates, in the middle of some requests. Every open request of the other clients
-/// must then end, and each of those clients must write and read with success.
+/// The step of the <see cref="HardScenario"/> in which only a quorum works. As many machines fail
+/// as the cluster tolerates, in the middle of some requests. Every open request of the other
+/// clients must then end, and each of those clients must write and read with success.
 /// </summary>
 /// <param name="waitLimit">The longest wait without progress.</param>
 internal sealed class QuorumStep(

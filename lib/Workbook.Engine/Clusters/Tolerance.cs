@@ -12,7 +12,9 @@ public enum MachineFaults
     /// <summary>It runs, but no message reaches it or leaves it.</summary>
     CutOff = 2,
 
-    /// <summary>Its messages arrive, but it receives none. So it looks alive to the others.</summary>
+    /// <summary>
+    /// Its messages arrive, but it receives none. So it looks alive to the others.
+    /// </summary>
     Deaf = 4,
 
     /// <summary>Every kind.</summary>

@@ -17,7 +17,9 @@ public sealed record ClientOperation(NodeId Client, string Name, Func<Process, T
     /// </summary>
     public bool IsRead { get; init; }
 
-    /// <summary>A node that never reads is an operator or an attacker, unless no node reads.</summary>
+    /// <summary>
+    /// A node that never reads is an operator or an attacker, unless no node reads.
+    /// </summary>
     internal static IEnumerable<ClientOperation> OfClients(IReadOnlyList<ClientOperation> operations)
     {
         var readers = operations.Where(operation => operation.IsRead).Select(read => read.Client).ToHashSet();

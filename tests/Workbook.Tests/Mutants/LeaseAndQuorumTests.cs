@@ -2,13 +2,16 @@ using Workbook.Mutants;
 
 namespace Workbook.Tests.Mutants;
 
-/// <summary>Edits that trust an old promise a little too long, or need more than a quorum.</summary>
+/// <summary>
+/// Edits that trust an old promise a little too long, or need more than a quorum.
+/// </summary>
 [Slow, Step("judge")]
 public sealed class LeaseAndQuorumTests
 {
     [Theory]
     [InlineData("Raft/RaftServer.cs", "_leaderHeardAt = CurrentTerm > 0 ? Now : null;", "_leaderHeardAt = null;")]
-    [InlineData("Raft/RaftServer.Reads.cs", "&& !_hasHandedOver", "&& !(_hasHandedOver && _transferTarget is not null)")]
+    [InlineData(
+        "Raft/RaftServer.Reads.cs", "&& !_hasHandedOver", "&& (!_hasHandedOver || _transferTarget is null)")]
     [InlineData("Raft/RaftServer.Reads.cs", "(1 - _options.ClockDriftBound)", "1.05")]
     [InlineData("ChainReplication/ConfiguredServer.cs", "sentAt + options.Lease;", "sentAt + 2 * options.Lease;")]
     [InlineData("Craq/CraqServer.cs", "< consistency.Age);", "< consistency.Age + 35.Milliseconds());")]
@@ -33,9 +36,11 @@ public sealed class LeaseAndQuorumTests
     }
 
     [Theory]
-    [InlineData("ShardedKeyValue/ShardClient.cs", "_serverIndex = PickNext", "if (reply is not null) _serverIndex = PickNext")]
+    [InlineData(
+        "ShardedKeyValue/ShardClient.cs", "_serverIndex = PickNext", "if (reply is not null) _serverIndex = PickNext")]
     [InlineData("Farm/FarmMaster.cs", "message is LeaseGrant grant", "message is RenewLease grant")]
-    [InlineData("Paxos/MultiPaxosServer.Proposer.cs", "!HearsMajority(within: 2 * _options.LeaderTimeout)", "_lastSlot < 0")]
+    [InlineData(
+        "Paxos/MultiPaxosServer.Proposer.cs", "!HearsMajority(within: 2 * _options.LeaderTimeout)", "_lastSlot < 0")]
     public void An_edit_that_needs_more_than_a_quorum_is_stuck(string file, string old, string @new) =>
         Assert.Equal(Judgment.Stuck, Mutant.Of(file, old, @new).Judge(runs: 200).Kind);
 }

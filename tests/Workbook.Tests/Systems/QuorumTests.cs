@@ -48,15 +48,17 @@ public sealed class QuorumTests
     [Fact]
     public void Only_a_harsh_schedule_changes_the_runs_of_the_library()
     {
-        var plain = Enumerable.Range(0, 8).Select(seed => KeyValueScenarios.Hard(Untraced($"seed {seed}"))).ToList();
-        var harsh = Enumerable.Range(0, 8).Select(seed => KeyValueScenarios.Hard(Untraced($"seed {seed} harsh"))).ToList();
+        var plain = Play(isHarsh: false);
+        var harsh = Play(isHarsh: true);
 
         Assert.DoesNotContain(plain, HasFailovers);
         Assert.DoesNotContain(plain, played => played.SometimesProperties.Contains(HardScenario.QuorumServes));
         Assert.Contains(harsh, HasFailovers);
         Assert.Contains(harsh, played => played.SometimesReached.Contains(HardScenario.QuorumServes));
 
-        static Schedule Untraced(Schedule schedule) => schedule with { Trace = TraceLimit.Off };
+        static List<ScenarioRun> Play(bool isHarsh) => Enumerable.Range(0, 8)
+            .Select(seed => KeyValueScenarios.Hard((Schedule)seed with { IsHarsh = isHarsh, Trace = TraceLimit.Off }))
+            .ToList();
 
         static bool HasFailovers(ScenarioRun played) => played.Faults.Any(fault => fault is FailoverFault);
     }
@@ -144,7 +146,8 @@ public sealed class QuorumTests
         {
             while (true)
             {
-                var replies = await Task.WhenAll(voters.Select(voter => Call<Poll>(voter, new Poll(), 20.Milliseconds())));
+                var calls = voters.Select(voter => Call<Poll>(voter, new Poll(), 20.Milliseconds()));
+                var replies = await Task.WhenAll(calls);
                 if (replies.Count(reply => reply is not null) >= needed) return "done";
                 if (!givesUp) continue;
                 RecordFailure(FailureKind.GaveUp, "has given up");

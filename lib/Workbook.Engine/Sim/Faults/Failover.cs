@@ -23,14 +23,17 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
 
     private TimeSpan CutEnd => _cutStart + fault.Length;
 
-    /// <summary>Lets the clients work, and watches the messages until the victim is known.</summary>
+    /// <summary>
+    /// Lets the clients work, and watches the messages until the victim is known.
+    /// </summary>
     public void Begin()
     {
         run.Network.Sending += Watch;
 
         // A lease often covers only one object, so half of the attacks repeat one kind of write.
         _writes = [.. ClientOperation.OfClients(run.Operations).Where(operation => !operation.IsRead)];
-        if (_random.Chance(0.5) && DrawOneOf(_writes) is { } model) _writes.RemoveAll(write => write.Name != model.Name);
+        if (_random.Chance(0.5) && DrawOneOf(_writes) is { } model)
+            _writes.RemoveAll(write => write.Name != model.Name);
         AskOneOf(_writes);
         foreach (var reads in run.Operations.Where(operation => operation.IsRead).GroupBy(read => read.Client))
             AskOneOf(reads);
@@ -58,7 +61,9 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
         for (var request = 0; request < ProvokingRequests && !_hasVictim; request++) AskOneOf(run.Operations);
     }
 
-    /// <summary>The busiest sender is often the leader. Other leases have quieter holders.</summary>
+    /// <summary>
+    /// The busiest sender is often the leader. Other leases have quieter holders.
+    /// </summary>
     private void AttackBusyNode()
     {
         run.Network.Sending -= Watch;
@@ -69,7 +74,9 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
         Attack(victim: sent.Key, peer: _random.Pick([.. sent]).To);
     }
 
-    /// <param name="peer">A machine that the victim talks to, such as its follower or master.</param>
+    /// <param name="peer">
+    /// A machine that the victim talks to, such as its follower or master.
+    /// </param>
     private void Attack(Node victim, Node peer)
     {
         run.Network.Sending -= Watch;
@@ -97,8 +104,8 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
     }
 
     /// <summary>
-    /// Draws the request of the client that stays with the victim; null if the victim has no client.
-    /// It is usually a read. A machine that caches data under a lease is its own client.
+    /// Draws the request of the client that stays with the victim; null if the victim has no
+    /// client. It is usually a read. A machine that caches data under a lease is its own client.
     /// </summary>
     private ClientOperation? DrawLoyalRequest(Node victim)
     {
@@ -108,7 +115,9 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
         return DrawOneOf(run.Operations.Where(operation => operation.Client == read.Client));
     }
 
-    /// <summary>A lease lasts longest if its holder's clock is slow, and all others are fast.</summary>
+    /// <summary>
+    /// A lease lasts longest if its holder's clock is slow, and all others are fast.
+    /// </summary>
     private void SkewClocks(NodeId[] slowNodes)
     {
         if (_swarm.ClockDrift == 0) return;
@@ -119,7 +128,9 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
         }
     }
 
-    /// <summary>Only machines with a disk reboot, because no promise in memory could survive.</summary>
+    /// <summary>
+    /// Only machines with a disk reboot, because no promise in memory could survive.
+    /// </summary>
     private void RebootInsideLease(Node victim, NodeId[] peers)
     {
         var lostEarly = peers[..(peers.Length / 2)];
@@ -149,7 +160,9 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
             PlanWrite(_cutStart, [.. writes], loyalRequest, MaxWritesPerClient);
     }
 
-    /// <summary>Plans a write. Its end sets off the loyal request, and then the next write.</summary>
+    /// <summary>
+    /// Plans a write. Its end sets off the loyal request, and then the next write.
+    /// </summary>
     private void PlanWrite(TimeSpan after, List<ClientOperation> writes, ClientOperation? loyalRequest, int count)
     {
         var start = after + _random.Next(TimeSpan.Zero, _swarm.Timeout / 3);

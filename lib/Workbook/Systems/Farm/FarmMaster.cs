@@ -22,7 +22,9 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
 
     private readonly FarmConfiguration _initialConfiguration = initialConfiguration;
 
-    /// <summary>When each machine last granted the manager a lease, and its boot count then.</summary>
+    /// <summary>
+    /// When each machine last granted the manager a lease, and its boot count then.
+    /// </summary>
     private readonly Dictionary<NodeId, (Instant At, long Incarnation)> _lastHeartbeats = [];
 
     /// <summary>The decisions that some member may not have heard yet.</summary>
@@ -59,7 +61,9 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
         if (message is LeaseGrant grant) _lastHeartbeats[from] = (Now, grant.Incarnation);
     }
 
-    /// <summary>A rebooted machine gets no lease until a new configuration has taken it in.</summary>
+    /// <summary>
+    /// A rebooted machine gets no lease until a new configuration has taken it in.
+    /// </summary>
     private Message AnswerLeaseRequest(NodeId machine, long incarnation)
     {
         if (Configuration.Incarnations[machine] != incarnation) return new Lease(Configuration: null);

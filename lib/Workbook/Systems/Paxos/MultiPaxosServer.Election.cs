@@ -10,7 +10,9 @@ public sealed partial class MultiPaxosServer
     private readonly Dictionary<NodeId, Instant> _heardAtByServer = [];
     private TimerHandle? _timer;
 
-    /// <summary>Whether it has missed its leader, and waits for the answers to its roll call.</summary>
+    /// <summary>
+    /// Whether it has missed its leader, and waits for the answers to its roll call.
+    /// </summary>
     private bool _wantsToLead;
 
     private void Follow(NodeId leader)

@@ -3,7 +3,9 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>The failures that a Raft group tolerates, for every system that has such groups.</summary>
+/// <summary>
+/// The failures that a Raft group tolerates, for every system that has such groups.
+/// </summary>
 internal static class RaftTolerance
 {
     /// <summary>
@@ -20,8 +22,11 @@ internal static class RaftTolerance
             : Tolerance.Minority(members, ListFaults(raft.Rules));
 
     /// <summary>
-    /// Under Figure 2 alone, a deaf leader never steps down, and a deaf follower deposes every leader.
+    /// Under Figure 2 alone, a deaf leader never steps down, and a deaf follower deposes every
+    /// leader.
     /// </summary>
     private static MachineFaults ListFaults(RaftRules rules) =>
-        rules is { CheckQuorum: true, DenyVotesWhileLeaderIsHeard: true } ? MachineFaults.Any : MachineFaults.Dead | MachineFaults.CutOff;
+        rules is { CheckQuorum: true, DenyVotesWhileLeaderIsHeard: true }
+            ? MachineFaults.Any
+            : MachineFaults.Dead | MachineFaults.CutOff;
 }
