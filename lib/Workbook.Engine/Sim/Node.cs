@@ -80,6 +80,9 @@ public sealed class Node
     /// <summary>The class of the process that booted last.</summary>
     internal Type? ProcessType { get; private set; }
 
+    /// <summary>The reader's classes that have run on it, in any boot and in any layer.</summary>
+    internal Type[] UserClasses { get; set; } = [];
+
     /// <summary>The code that builds the process.</summary>
     internal Func<Process> ProcessFactory => _program;
 

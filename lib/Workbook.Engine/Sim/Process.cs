@@ -287,11 +287,15 @@ public abstract class Process
             throw new InvalidOperationException(
                 $"This {GetType().Name} has run before. Each boot needs a new one: () => new {GetType().Name}(…).");
         _host = host;
+        if (host is SimulatedHost simulated && HasUserClass) simulated.AddUserClass(GetType());
         Start();
     }
 
     /// <summary>The part of this process whose code a replay shows for a message.</summary>
     internal virtual Process FindHandler(Message message) => this;
+
+    /// <summary>Whether a reader has written this object's own class.</summary>
+    internal virtual bool HasUserClass => !CodePlace.IsLibraryCode(GetType());
 
     internal virtual bool HasUserCode => !CodePlace.IsLibraryCode(GetType());
 

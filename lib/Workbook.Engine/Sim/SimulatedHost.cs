@@ -20,6 +20,9 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     private int _postponedCount;
     private int _refusedCallCount;
 
+    /// <summary>Whether the class of the process, or of one of its layers, is a reader's.</summary>
+    private bool _hasUserClass;
+
     /// <summary>
     /// Whether the calling code belongs to a process that has crashed. A crash inside a handler is
     /// an exception, so a <c>catch</c> or an <c>async</c> method can swallow it and run on.
@@ -71,6 +74,16 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         process.Boot(this);
     }
 
+    /// <summary>
+    /// Takes note that a reader's class is about to start, as the process or as a layer.
+    /// </summary>
+    public void AddUserClass(Type type)
+    {
+        _hasUserClass = true;
+        if (!node.UserClasses.Contains(type)) node.UserClasses = [.. node.UserClasses, type];
+        Simulation.BeforeUserClassStarts?.Invoke(type);
+    }
+
     public bool WaitsFor(NodeId callee) => _calls.WaitsFor(callee);
 
     /// <inheritdoc cref="OpenCalls{TCall}.Find"/>
@@ -118,8 +131,11 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         using var scope = BeginScope();
         try
         {
-            if (delivery.Kind == DeliveryKind.Reply) CompleteCall(delivery);
-            else Process!.Deliver(delivery.Message, new Sender(this, delivery.From.Id, delivery.CallNumber));
+            // A reader's code may change what it gets, but a duplicate and the trace need the
+            // original.
+            var message = _hasUserClass ? MessageCopier.Copy(delivery.Message) : delivery.Message;
+            if (delivery.Kind == DeliveryKind.Reply) CompleteCall(delivery, message);
+            else Process!.Deliver(message, new Sender(this, delivery.From.Id, delivery.CallNumber));
         }
         catch (Exception exception) when (exception is not SimulationException)
         {
@@ -233,12 +249,12 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// <summary>An <c>async void</c> method posts its exception to this context.</summary>
     private async void StartTask(Func<Task> code) => await code();
 
-    private void CompleteCall(Delivery delivery)
+    private void CompleteCall(Delivery delivery, Message reply)
     {
-        var call = _calls.MatchReply(delivery.From.Id, delivery.CallNumber, delivery.Message);
+        var call = _calls.MatchReply(delivery.From.Id, delivery.CallNumber, reply);
         if (call is null) return;
         Simulation.Cancel(call);
-        call.Complete(delivery.Message);
+        call.Complete(reply);
     }
 
     private void Send(NodeId to, Message message, DeliveryKind kind, long call, bool isAnswer = false)
@@ -246,7 +262,10 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         ArgumentNullException.ThrowIfNull(message);
         if (!MayAct()) return;
         var link = node.Links[to];
-        Simulation.Network.Send(new Delivery(link, MessageCopier.Copy(message), kind, call) { IsAnswer = isAnswer });
+
+        // The library's processes never change a message of their own, so they need no copy.
+        if (_hasUserClass || !MessageLayout.Of(message).IsLibraryType) message = MessageCopier.Copy(message);
+        Simulation.Network.Send(new Delivery(link, message, kind, call) { IsAnswer = isAnswer });
     }
 
     private Task WakeAt(Instant time, bool isSleep = false)

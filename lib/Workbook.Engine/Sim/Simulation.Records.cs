@@ -68,6 +68,9 @@ public sealed partial class Simulation
     /// <summary>Called before a process starts.</summary>
     internal Action<Process>? BeforeBoot { get; set; }
 
+    /// <summary>Called before a reader's class starts, as a process or as a layer of one.</summary>
+    internal Action<Type>? BeforeUserClassStarts { get; set; }
+
     /// <summary>Called when a call returns null because its reply has another type.</summary>
     internal Action<WrongReply>? OnWrongReply { get; set; }
 

@@ -81,7 +81,7 @@ internal sealed class Hasty(IReadOnlyList<NodeId> servers) : Silent
 }
 
 /// <summary>Sends its own log in its messages, the list itself, and goes on with it.</summary>
-internal sealed class Sharing(IReadOnlyList<NodeId> servers) : Silent
+internal sealed class Sharing(IReadOnlyList<NodeId> servers, Action<IReadOnlyList<LogEntry>> onEntries) : Silent
 {
     private readonly List<LogEntry> _log = [];
 
@@ -93,6 +93,8 @@ internal sealed class Sharing(IReadOnlyList<NodeId> servers) : Silent
         Send(servers[1], new AppendEntries(1, Self, 0, 0, _log, 0));
         _log.Add(new LogEntry(1, "late"));
     });
+
+    protected override void Receive(Message message, Sender from) => onEntries(((AppendEntries)message).Entries);
 }
 
 /// <summary>SmallRaft without persistence.</summary>

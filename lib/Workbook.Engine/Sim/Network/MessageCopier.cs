@@ -5,8 +5,8 @@ using System.Runtime.CompilerServices;
 namespace Workbook.Sim;
 
 /// <summary>
-/// Gives a receiver a reader's message as it was when it was sent. A real network copies all of a
-/// message. This copies only the parts that can change, so an immutable message stays the same object.
+/// Gives a receiver a message as it was when it was sent. A real network copies all of a message.
+/// This copies only the parts that can change, so an immutable message stays the same object.
 /// </summary>
 internal sealed class MessageCopier
 {
@@ -33,11 +33,26 @@ internal sealed class MessageCopier
         var layout = MessageLayout.Of(value);
         if (layout.IsImmutable || layout.IsWritable) return layout.IsWritable;
 
+        // Most messages are decided by their own fields, which spares the tables of a search.
+        var needsSearch = false;
+        foreach (var field in layout.Fields)
+        {
+            if (field.GetValue(value) is not { } part) continue;
+            var inner = MessageLayout.Of(part);
+            if (inner.IsWritable && !layout.IsFrozen) return true;
+            needsSearch |= !inner.IsImmutable;
+        }
+
+        return needsSearch && HoldsWritablePart(value);
+    }
+
+    private static bool HoldsWritablePart(object value)
+    {
         HashSet<object> seen = new(ReferenceEqualityComparer.Instance);
         Stack<object?> pending = new([value]);
         while (pending.TryPop(out var part))
         {
-            if (part is null || (layout = MessageLayout.Of(part)).IsImmutable) continue;
+            if (part is null || MessageLayout.Of(part) is not { IsImmutable: false } layout) continue;
             if (layout.IsWritable) return true;
             if (KnownImmutable.TryGetValue(part, out _) || !seen.Add(part)) continue;
 
@@ -85,15 +100,16 @@ internal sealed class MessageCopier
 
     private Message CopyAll(Message message)
     {
-        var copy = (Message)CopyValue(message)!;
+        var copy = (Message)CopyChangeable(message);
         while (_shallowCopies.TryPop(out var part)) CopyParts(part);
         foreach (var (table, item) in _hashTables) CallGeneric(nameof(Rehash), item, table);
         return copy;
     }
 
-    private object? CopyValue(object? value)
+    private object? CopyValue(object? value) => value is not null && CanChange(value) ? CopyChangeable(value) : value;
+
+    private object CopyChangeable(object value)
     {
-        if (value is null || !CanChange(value)) return value;
         if (_copiesByOriginal.TryGetValue(value, out var earlierCopy)) return earlierCopy;
 
         var layout = MessageLayout.Of(value);
@@ -111,8 +127,9 @@ internal sealed class MessageCopier
 
     private void CopyParts(object copy)
     {
-        if (copy is Array array) CopyItems(array);
-        foreach (var field in MessageLayout.Of(copy).Fields)
+        var layout = MessageLayout.Of(copy);
+        if (copy is Array array && !layout.HasImmutableItems) CopyItems(array);
+        foreach (var field in layout.Fields)
         {
             var part = CopyValue(field.GetValue(copy));
             if (part is IEnumerable && !field.FieldType.IsInstanceOfType(part))
@@ -123,7 +140,11 @@ internal sealed class MessageCopier
 
     private void CopyItems(Array array)
     {
-        if (MessageLayout.HasImmutableItems(array)) return;
+        if (array is object?[] items)
+        {
+            for (var index = 0; index < items.Length; index++) items[index] = CopyValue(items[index]);
+            return;
+        }
 
         var indices = new int[array.Rank];
         for (var place = 0; place < array.Length; place++)

@@ -6,30 +6,41 @@ using System.Text.Json.Nodes;
 
 namespace Workbook.Sim;
 
-/// <summary>The parts of a type that may change while a reader's message holds it.</summary>
+/// <summary>The parts of a type that may change while a message holds it.</summary>
 internal sealed class MessageLayout
 {
     private const BindingFlags OwnFields =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    /// <summary>
+    /// A class may hold itself, so the look into nested classes ends at this depth.
+    /// </summary>
+    private const int MaxClassDepth = 3;
 
     /// <summary>The table is weak, so that a cell's types can be unloaded.</summary>
     private static readonly ConditionalWeakTable<Type, MessageLayout> Layouts = [];
 
     private MessageLayout(Type type)
     {
+        IsLibraryType = CodePlace.IsLibraryCode(type);
+        HasImmutableItems = type.IsArray && IsAlwaysImmutable(type.GetElementType()!);
         var isInImmutableNamespace =
             !type.IsArray && type.Namespace is "System.Collections.Immutable" or "System.Collections.Frozen";
         IsBuilder = isInImmutableNamespace && type.Name == "Builder";
         IsFrozen = isInImmutableNamespace && !IsBuilder;
         if (!IsData(type) || (IsFrozen && type.GenericTypeArguments.All(IsAlwaysImmutable))) return;
 
-        List<FieldInfo> fields = [];
-        for (var part = type; part is not null; part = part.BaseType) fields.AddRange(part.GetFields(OwnFields));
+        var fields = ListFields(type);
         Fields = [.. fields.Where(field => !IsAlwaysImmutable(field.FieldType))];
         if (type.IsAssignableTo(typeof(IEnumerator))) QueryItem = FindArgument(type, typeof(IEnumerable<>));
         if (IsHashTable(type)) HashTableItem = FindArgument(type, typeof(ICollection<>));
         IsWritable = type.IsArray || (!type.IsValueType && !IsFrozen && fields.Exists(field => !field.IsInitOnly));
     }
+
+    public bool IsLibraryType { get; }
+
+    /// <summary>Whether it is an array whose items need no look.</summary>
+    public bool HasImmutableItems { get; }
 
     /// <summary>The fields that may lead to something that changes.</summary>
     public FieldInfo[] Fields { get; } = [];
@@ -53,27 +64,38 @@ internal sealed class MessageLayout
 
     public static MessageLayout Of(object value) => OfType(value.GetType());
 
-    /// <summary>Whether an array's items need no look.</summary>
-    public static bool HasImmutableItems(Array array) => IsAlwaysImmutable(array.GetType().GetElementType()!);
-
     private static MessageLayout OfType(Type type) => Layouts.GetValue(type, static type => new MessageLayout(type));
 
-    /// <summary>Whether a field of this type needs no look. A class may hold a value of a subclass.</summary>
-    private static bool IsAlwaysImmutable(Type type) =>
-        type.IsPrimitive || type.IsEnum || type.IsPointer || type == typeof(string)
-        || (type.IsValueType
-            && (CodePlace.IsLibraryCode(type)
-                || type.GetFields(OwnFields).All(field => IsAlwaysImmutable(field.FieldType))));
+    private static List<FieldInfo> ListFields(Type type)
+    {
+        List<FieldInfo> fields = [];
+        for (var part = type; part is not null; part = part.BaseType) fields.AddRange(part.GetFields(OwnFields));
+        return fields;
+    }
+
+    /// <summary>Whether a field of this type needs no look.</summary>
+    private static bool IsAlwaysImmutable(Type type) => IsAlwaysImmutable(type, classDepth: 0);
+
+    private static bool IsAlwaysImmutable(Type type, int classDepth)
+    {
+        if (type.IsPrimitive || type.IsEnum || type.IsPointer || type == typeof(string)) return true;
+        if (type.IsValueType) return ListFields(type).All(field => IsAlwaysImmutable(field.FieldType, classDepth));
+
+        // Unless its class is sealed, a field may hold a value of a subclass.
+        if (!type.IsSealed || type.IsArray || classDepth == MaxClassDepth) return false;
+        return ListFields(type).All(field => field.IsInitOnly && IsAlwaysImmutable(field.FieldType, classDepth + 1));
+    }
 
     /// <summary>
-    /// Whether a type is the reader's data, or holds it. The library's own messages never change,
-    /// and a task, a process or a function is passed on as it is.
+    /// Whether a type is data, or holds it. A task, a process, a function or one of the library's
+    /// own objects, such as a recorder, is passed on as it is.
     /// </summary>
     private static bool IsData(Type type)
     {
         if (type.IsArray) return true;
-        if (IsAlwaysImmutable(type) || CodePlace.IsLibraryCode(type)) return false;
+        if (IsAlwaysImmutable(type)) return false;
         if (type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(Process))) return false;
+        if (CodePlace.IsLibraryCode(type)) return type.IsValueType || IsRecord(type) || IsGeneratedSequence(type);
         if (!CodePlace.IsFrameworkCode(type.Assembly)) return !type.IsDefined(typeof(InProcessAttribute));
 
         return type.IsValueType
@@ -82,6 +104,15 @@ internal sealed class MessageLayout
             || type.IsAssignableTo(typeof(ITuple))
             || type.Namespace?.Split('.') is ["System", "Collections" or "Linq", ..];
     }
+
+    private static bool IsRecord(Type type) =>
+        type.IsAssignableTo(typeof(Message)) || type.GetMethod("<Clone>$") is not null;
+
+    /// <summary>
+    /// The compiler makes such a class for an iterator or a collection expression.
+    /// </summary>
+    private static bool IsGeneratedSequence(Type type) =>
+        type.Name.StartsWith('<') && type.IsAssignableTo(typeof(IEnumerable));
 
     /// <summary>A read-only view doesn't count, because the table behind it has the hash codes.</summary>
     private static bool IsHashTable(Type type) => type.Namespace != "System.Collections.ObjectModel"

@@ -40,9 +40,6 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     /// <summary>Whether it answers a message: it was sent by <see cref="Sender.Reply"/>.</summary>
     public bool IsAnswer { get; init; }
 
-    /// <summary>A hash of the message when it was sent, for code that watches messages.</summary>
-    public ulong Fingerprint { get; set; }
-
     /// <summary>The time that the receiver's network card spends on it.</summary>
     public TimeSpan NicTime { get; set; }
 
@@ -59,7 +56,6 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
         NumberOnLink = NumberOnLink,
         NicTime = NicTime,
         IsAnswer = IsAnswer,
-        Fingerprint = Fingerprint
     };
 
     public override void Happen()

@@ -55,12 +55,6 @@ public sealed record HarnessOptions
     /// </summary>
     public Figure3Mode Figure3 { get; init; }
 
-    /// <summary>
-    /// Whether messages are checked for changes after they were sent. The library's own servers
-    /// never change them.
-    /// </summary>
-    public bool GuardMessages { get; init; } = true;
-
     /// <summary>Whether a <see cref="RuleMonitor"/> looks for the cause of a failure.</summary>
     internal bool ExplainsFailure { get; init; }
 

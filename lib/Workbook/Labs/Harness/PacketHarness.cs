@@ -160,7 +160,6 @@ internal abstract class PacketHarness : Harness
     /// <inheritdoc/>
     protected sealed override void BootServers()
     {
-        if (Options.GuardMessages) Traffic.GuardMessages();
         Run.Network.Sending += NoteSending;
         Run.Network.Arriving += NoteArrival;
         BootNodes();
