@@ -4,6 +4,9 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Workbook.Mutation;
 
+/// <summary>Null if a call into .NET or a package is harmless; otherwise the call's name.</summary>
+internal delegate string? CallJudge(string type, string member, string? firstParameter);
+
 /// <summary>
 /// Finds code in a reader's edit that must not even run, because we could not stop it or undo its
 /// effects. This catches mistakes, and is no sandbox: reflection gets around it.
@@ -11,16 +14,6 @@ namespace Workbook.Mutation;
 internal static class EditLimits
 {
     private const int MaxBracketDepth = 100;
-
-    private static readonly (string Advice, string[] Types)[] ForbiddenTypes =
-    [
-        ("use Sleep, After and Spawn", ["System.Threading.Thread", "System.Threading.ThreadPool"]),
-        ("use the process's own members, such as Now", ["System.Environment", "System.Diagnostics.Process"]),
-        ("use the process's Disk", [
-            "System.IO.File", "System.IO.FileInfo", "System.IO.FileStream", "System.IO.StreamWriter",
-            "System.IO.Directory", "System.IO.DirectoryInfo",
-        ]),
-    ];
 
     /// <summary>The first line whose brackets could overflow the parser's stack; or null.</summary>
     public static int? FindTooDeepLine(string text)
@@ -39,21 +32,43 @@ internal static class EditLimits
         return null;
     }
 
-    /// <summary>An error for each type in the edit that acts on the real machine.</summary>
-    public static IEnumerable<CompileError> FindForbiddenTypes(SemanticModel model, List<TextSpan> edits)
+    /// <summary>An error for each call in the edit that may act on the real machine.</summary>
+    public static IEnumerable<CompileError> FindUnknownCalls(SemanticModel model, List<TextSpan> edits, CallJudge judge)
     {
         var tree = model.SyntaxTree;
         foreach (var node in tree.GetRoot().DescendantNodes(parent => edits.Exists(parent.Span.IntersectsWith)))
         {
-            if (node is not IdentifierNameSyntax || !edits.Exists(node.Span.OverlapsWith)) continue;
+            if (!CanCall(node) || !edits.Exists(node.Span.OverlapsWith)) continue;
 
-            var type = $"{model.GetSymbolInfo(node).Symbol}";
-            foreach (var (advice, types) in ForbiddenTypes)
-            {
-                if (!types.Contains(type)) continue;
-                var line = node.GetLocation().GetMappedLineSpan().StartLinePosition.Line + 1;
-                yield return new(tree.FilePath, line, $"{type} reaches outside the simulation: {advice}.");
-            }
+            var meaning = model.GetSymbolInfo(node);
+            var symbol = meaning.Symbol ?? meaning.CandidateSymbols.FirstOrDefault();
+            if (symbol is null || NameUnlessHarmless(symbol, judge) is not { } name) continue;
+
+            var line = node.GetLocation().GetMappedLineSpan().StartLinePosition.Line + 1;
+            yield return new(tree.FilePath, line, $"The edit calls {name}, which a run cannot follow. "
+                + "Use Spawn, Now, Sleep, After, Random, Call and Disk instead.");
         }
     }
+
+    /// <summary>
+    /// A member access counts, too, because the edit may have changed only its left side.
+    /// </summary>
+    private static bool CanCall(SyntaxNode node) => node is SimpleNameSyntax or MemberAccessExpressionSyntax
+        or BaseObjectCreationExpressionSyntax or ConstructorInitializerSyntax or PrimaryConstructorBaseTypeSyntax;
+
+    private static string? NameUnlessHarmless(ISymbol symbol, CallJudge judge)
+    {
+        if (symbol is not (IMethodSymbol or IPropertySymbol or IEventSymbol)) return null;
+        if (symbol.ContainingType is not { ContainingAssembly.Name: var assembly } type) return null;
+        if (symbol is IMethodSymbol method && method.GetDllImportData() is not null)
+            return $"the native function {symbol.Name}";
+        if (assembly.Split('.')[0] == "Workbook") return null;
+        if (symbol is IMethodSymbol { MethodKind: MethodKind.Constructor } && IsAttribute(type)) return null;
+
+        while (type.ContainingType is { } outer) type = outer;
+        var firstParameter = (symbol as IMethodSymbol)?.Parameters.FirstOrDefault()?.Name;
+        return judge($"{type.ContainingNamespace}.{type.Name}", symbol.Name, firstParameter);
+    }
+
+    private static bool IsAttribute(INamedTypeSymbol type) => type.Name.EndsWith("Attribute", StringComparison.Ordinal);
 }

@@ -14,7 +14,12 @@ internal static class CompiledCode
     /// Finds each use of a method or a field in a class or a method, and in the reader's other code
     /// that it can reach. The search is breadth first, so the nearest uses come first.
     /// </summary>
-    public static IEnumerable<(MethodBase User, MemberInfo Used)> FindUses(MemberInfo start)
+    /// <param name="start">The class or the method.</param>
+    /// <param name="mayFollow">
+    /// Given a callee and its caller, says whether to search the callee.
+    /// </param>
+    public static IEnumerable<(MethodBase User, MemberInfo Used)> FindUses(
+        MemberInfo start, Func<MethodBase, MethodBase, bool> mayFollow)
     {
         var pending = new Queue<MethodBase>(start is Type type ? ListMethods(type) : [(MethodBase)start]);
         var visited = new HashSet<(Module, int Token)>();
@@ -29,7 +34,7 @@ internal static class CompiledCode
             {
                 yield return (method, member);
                 if (member is not MethodBase callee) continue;
-                if (!CodePlace.IsUserCode(callee) || !IsInSearchScope(callee, method)) continue;
+                if (!CodePlace.IsUserCode(callee) || !mayFollow(callee, method)) continue;
 
                 // Any method of a new object may be called, through an interface.
                 var createsObject = callee.IsConstructor && !IsGenerated(callee.DeclaringType!);
@@ -84,8 +89,8 @@ internal static class CompiledCode
         type.Name.StartsWith('<') && !type.Name.Contains(">F", StringComparison.Ordinal);
 
     /// <summary>
-    /// The search stays in one assembly, or in a notebook's cells. Inside a third-party package it
-    /// would raise false alarms, such as code for threads that this caller never starts.
+    /// The search for variables stays in one assembly, or in a notebook's cells. Inside a
+    /// third-party package it would raise false alarms, such as a cache that fills on first use.
     /// </summary>
     public static bool IsInSearchScope(MethodBase callee, MethodBase caller) =>
         callee.Module.Assembly == caller.Module.Assembly || IsInCell(callee.DeclaringType);
@@ -102,7 +107,7 @@ internal static class CompiledCode
         var closures = FindClosures(function.Target);
         var fields = IsLibraryFunction(function.Method)
             ? closures.Select(closure => closure.GetType()).Where(IsGenerated).SelectMany(type => type.GetFields())
-            : FindUses(function.Method).Select(use => use.Used).OfType<FieldInfo>();
+            : FindUses(function.Method, IsInSearchScope).Select(use => use.Used).OfType<FieldInfo>();
         return fields.Distinct().SelectMany(field => field.IsStatic
             ? [new(field, Owner: null)]
             : closures.Where(field.DeclaringType!.IsInstanceOfType).Select(owner => new Variable(field, owner)));

@@ -5,72 +5,76 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds code that uses real threads, clocks, files or sockets. <see cref="RuntimeWatch"/> notices
-/// only the calls for which .NET raises an event, so a wrong protocol could pass by using others.
-/// This search reads a process's compiled methods, and the user's other code that they reach.
+/// Finds code that may use real threads, clocks, files or sockets. <see cref="RuntimeWatch"/>
+/// notices only the calls for which .NET raises an event, so a wrong protocol could pass by using
+/// others. This search reads a process's compiled methods and the code that they reach, and
+/// reports the first call that is not among the <see cref="HarmlessCalls"/>.
 /// </summary>
 internal static class RealWorldCalls
 {
-    private const string ChangesFile = "can change a real file";
-
-    private static readonly string[] FileChanges =
-        ["Append", "Copy", "Create", "Delete", "Move", "OpenWrite", "Replace"];
-
     /// <summary>An empty text means that the code makes no such call.</summary>
     private static readonly ConditionalWeakTable<MemberInfo, string> FirstCallByCode = [];
 
-    /// <summary><c>Start of Server can start a thread</c>; null if no method does.</summary>
+    /// <summary>
+    /// <c>Start of Server calls System.DateTime.Now</c>; null if all calls are harmless.
+    /// </summary>
     public static string? FindFirstIn(Node node)
     {
-        if (node.ProcessType is null || CodePlace.IsLibraryCode(node.ProcessType)) return null;
-        return FindCallCached(node.ProcessType) ?? FindCallCached(node.ProcessFactory.Method);
+        foreach (var type in node.UserClasses)
+        {
+            if (FindFirstIn(type) is { } call) return call;
+        }
+
+        return node.UserClasses.Length > 0 ? FindFirstIn(node.ProcessFactory.Method) : null;
     }
 
-    private static string? FindCallCached(MemberInfo code)
+    /// <summary>The same for a class or a method.</summary>
+    public static string? FindFirstIn(MemberInfo code)
     {
         var description = FirstCallByCode.GetValue(code, FindCall);
         return description.Length > 0 ? description : null;
     }
 
+    /// <summary>
+    /// The uses in a process's class or factory. The search follows calls into the reader's other
+    /// projects, and into every package that is not known to be harmless.
+    /// </summary>
+    public static IEnumerable<(MethodBase User, MemberInfo Used)> FindUses(MemberInfo code) =>
+        CompiledCode.FindUses(code, mayFollow: (callee, _) => !IsInHarmlessPackage(callee));
+
+    /// <summary>The name of a call into .NET or into native code; null if it is harmless.</summary>
+    public static string? NameUnlessHarmless(MethodBase callee)
+    {
+        var isNative = callee.Attributes.HasFlag(MethodAttributes.PinvokeImpl);
+        if (isNative) return $"the native function {callee.Name}";
+        if (callee.DeclaringType is not { IsArray: false } || !CodePlace.IsFrameworkCode(callee)) return null;
+
+        var isAccessor = callee.IsSpecialName && callee.Name is ['g' or 's', 'e', 't', '_', ..];
+        var member = isAccessor ? callee.Name["get_".Length..] : callee.Name;
+        var firstParameter = isAccessor ? null : callee.GetParameters().FirstOrDefault()?.Name;
+        return HarmlessCalls.NameUnlessHarmless(GetOutermostName(callee), member, firstParameter);
+    }
+
     private static string FindCall(MemberInfo start)
     {
-        foreach (var (caller, member) in CompiledCode.FindUses(start))
+        foreach (var (caller, member) in FindUses(start))
         {
             if (member is not MethodBase callee) continue;
-            if (DescribeEffect(callee) is { } effect) return $"{DescribeMethod(caller)} {effect}";
+            if (NameUnlessHarmless(callee) is { } name) return $"{DescribeMethod(caller)} calls {name}";
         }
 
         return "";
     }
 
-    private static string? DescribeEffect(MethodBase callee)
+    private static bool IsInHarmlessPackage(MethodBase method) =>
+        HarmlessCalls.HasPackageOf(GetOutermostName(method));
+
+    private static string GetOutermostName(MethodBase method)
     {
-        if (callee.DeclaringType is not { } type) return null;
-        return (type.Namespace, GetNameWithoutArity(type), callee.Name) switch
-        {
-            ("System.Threading", "Thread", ".ctor")
-                or ("System.Threading", _, "RegisterWaitForSingleObject" or "UnsafeRegisterWaitForSingleObject")
-                or ("System.Threading.Tasks", "Task", ".ctor")
-                or ("System.Threading.Tasks", "TaskFactory", "StartNew") => "can start a thread",
-            ("System.Net.Sockets", "Socket" or "UdpClient", ".ctor") => "can open a real socket",
-            ("System.Diagnostics", "Process", "Start") => "can start a program",
-            ("System.IO", "FileSystemWatcher", ".ctor") => "can watch real files",
-            ("System", "DateTime" or "DateTimeOffset", "get_Now" or "get_UtcNow" or "get_Today")
-                or ("System", "Environment", "get_TickCount" or "get_TickCount64")
-                or ("System", "TimeProvider", "get_System")
-                or ("System.Diagnostics", "Stopwatch", _) => "can read the real clock",
-            ("System.Threading", "Thread", "Sleep") => "can sleep in real time",
-            ("System.IO", "File", var name) when !IsFileRead(name) => ChangesFile,
-            ("System.IO", "StreamWriter" or "FileStream", ".ctor") when TakesPath(callee) => ChangesFile,
-            ("System.IO", "FileInfo" or "FileSystemInfo" or "Directory" or "DirectoryInfo", var name)
-                when FileChanges.Any(verb => name.StartsWith(verb, StringComparison.Ordinal)) => ChangesFile,
-            _ => null,
-        };
+        var type = method.DeclaringType!;
+        while (type.DeclaringType is { } outer) type = outer;
+        return $"{type.Namespace}.{GetNameWithoutArity(type)}";
     }
-
-    private static bool TakesPath(MethodBase constructor) => constructor.GetParameters() is [{ Name: "path" }, ..];
-
-    private static bool IsFileRead(string method) => method.Contains("Read") || method is "Exists" or "OpenText";
 
     private static string DescribeMethod(MethodBase method)
     {

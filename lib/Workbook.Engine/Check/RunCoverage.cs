@@ -56,7 +56,7 @@ internal readonly record struct RunCoverage(
     public string? UnknownReason => this switch
     {
         { RealWorldCall: { } code } =>
-            $"{code}, which a run cannot follow. Use Spawn, Now, Sleep, After, Call and Disk instead.",
+            $"{code}, which a run cannot follow. Use Spawn, Now, Sleep, After, Random, Call and Disk instead.",
         { EventCount: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
         { UsefulHistories: 0, HistoryGap: { } gap } => gap,
         { PropertyCheckCount: 0 } =>

@@ -123,10 +123,12 @@ public sealed partial class FenceTests
 
     /// <summary>
     /// A type of .NET: <c>netstandard.dll</c> forwards what it has to where it lives, and newer
-    /// types live in the core.
+    /// types live in the core or beside <c>Dns</c>.
     /// </summary>
     private static Type? Find(string name) =>
-        typeof(object).Assembly.GetType(name) ?? Type.GetType($"{name}, netstandard");
+        typeof(object).Assembly.GetType(name)
+        ?? Type.GetType($"{name}, netstandard")
+        ?? typeof(System.Net.Dns).Assembly.GetType(name);
 
     [GeneratedRegex(@"^(?<kind>[TPMF]):(?<name>[\w.#`]+)(\([^;]*\))?;.{10,}$")]
     private static partial Regex Ban();

@@ -174,7 +174,7 @@ public sealed class AsyncCodeTests
         }));
 
         Assert.Equal(Verdict.Unknown, found.Verdict);
-        Assert.Contains("Start of Threaded can start a thread", found.ToString());
+        Assert.Contains("Start of Threaded calls new System.Threading.Thread", found.ToString());
     }
 
     [Fact]

@@ -1,7 +1,4 @@
 using System.Reflection;
-using System.Runtime.Loader;
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Workbook.Check;
 using Workbook.Sim;
 
@@ -25,7 +22,7 @@ public sealed class CodePlaceTests
     [InlineData("System.Design")]
     public void The_real_clock_is_noticed_in_a_project_of_any_name(string name)
     {
-        var type = Compile(name, """
+        var type = OwnProject.Compile(name, """
             public class Server : Workbook.Sim.Process
             {
                 protected override void Start() => System.DateTime.Now.ToString();
@@ -35,21 +32,6 @@ public sealed class CodePlaceTests
         var found = Explore.Seeds(1, schedule =>
             ScenarioRun.Play(schedule, run => run.Add("s1", () => (Process)Activator.CreateInstance(type)!)));
 
-        Assert.Contains("can read the real clock", found.ToString());
-    }
-
-    private static Assembly Compile(string name, string source)
-    {
-        Assembly[] used = [typeof(object).Assembly, Assembly.Load("System.Runtime"), Library.Engine];
-        var project = CSharpCompilation.Create(
-            name,
-            [CSharpSyntaxTree.ParseText(source)],
-            used.Select(assembly => MetadataReference.CreateFromFile(assembly.Location)),
-            new(OutputKind.DynamicallyLinkedLibrary));
-        using var image = new MemoryStream();
-        var result = project.Emit(image);
-        Assert.True(result.Success, string.Join('\n', result.Diagnostics));
-        image.Position = 0;
-        return new AssemblyLoadContext(name).LoadFromStream(image);
+        Assert.Contains("System.DateTime.Now", found.ToString());
     }
 }
