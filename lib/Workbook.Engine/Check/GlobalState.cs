@@ -24,6 +24,9 @@ internal sealed class GlobalState
     /// </summary>
     private static readonly ConditionalWeakTable<object, FieldInfo> ChangedFieldByOwner = [];
 
+    /// <summary>Parallel runs add the classes that they boot.</summary>
+    private readonly Lock _lock = new();
+    private readonly HashSet<Type> _watchedClasses = [];
     private readonly List<WatchedField> _watchedFields = [];
     private FieldInfo? _changedField;
     private FieldInfo? _fieldChangedEarlier;
@@ -39,7 +42,17 @@ internal sealed class GlobalState
         }
     }
 
-    public bool IsEmpty => _watchedFields.Count == 0;
+    public int FieldCount => _watchedFields.Count;
+
+    /// <summary>
+    /// Also watches the static fields of each class that this run boots. The script's own code may
+    /// not lead to them, because a class can come from another project or through a type parameter.
+    /// </summary>
+    public Simulation WatchClassesOf(Simulation run)
+    {
+        run.BeforeUserClassStarts += WatchClass;
+        return run;
+    }
 
     /// <summary>A sentence that names a changed field; null if there is none.</summary>
     public string? FindChange()
@@ -73,6 +86,20 @@ internal sealed class GlobalState
             $"Run the cell that declares {declared} again, and then the cells that use it.";
     }
 
+    private void WatchClass(Type type)
+    {
+        lock (_lock)
+        {
+            var isNew = _watchedClasses.Add(type);
+            if (!isNew) return;
+
+            var fields = RealWorldCalls.FindUses(type).Select(use => use.Used).OfType<FieldInfo>();
+            var newFields = fields.Where(field => field.IsStatic && IsGlobal(field))
+                .Except(_watchedFields.Select(watched => watched.Field)).ToList();
+            foreach (var field in newFields) WatchField(field, owner: null);
+        }
+    }
+
     private void WatchField(FieldInfo field, object? owner)
     {
         _watchedFields.Add(new(field, owner, TakeSnapshot(field, owner)));
@@ -97,8 +124,8 @@ internal sealed class GlobalState
         var type = field.DeclaringType!;
         if (!IsUserType(type) || CompiledCode.IsGenerated(type) || type.ContainsGenericParameters) return false;
 
-        // Coverlet, which comes with every new xunit project, counts lines in a static array.
-        if (type.Namespace == "Coverlet.Core.Instrumentation.Tracker") return false;
+        // For example, Coverlet counts a test's lines in a static array.
+        if (HarmlessCalls.HasPackageOf($"{type.Namespace}.")) return false;
         var isCellVariable = CompiledCode.IsCell(type) && !CompiledCode.IsCell(field.FieldType);
         return field.IsStatic || isCellVariable;
     }

@@ -53,6 +53,71 @@ public sealed class GlobalStateTests
         ExploreHandler(_ => Assert.NotEmpty($"{Table.Keys.First()} {Cached.Value} {Cyclic.Next.Count}")).AssertYes();
     }
 
+    [Theory, Slow]
+    [InlineData("Bank", "Balance")]
+    [InlineData("BankWithHelper", "Total")]
+    [InlineData("BankThatUndoes", "IsOpen")]
+    public void A_field_is_found_from_a_class_that_the_script_does_not_name(string name, string field)
+    {
+        var type = CompileBanks().GetType(name)!;
+
+        var found = ExploreServer(_ => (Process)Activator.CreateInstance(type)!);
+
+        Assert.Equal(Verdict.Unknown, found.Verdict);
+        Assert.Contains($"“{field}”", found.ToString());
+    }
+
+    [Fact, Slow]
+    public void A_field_is_found_in_a_layer_that_only_one_late_seed_boots()
+    {
+        var type = CompileBanks().GetType("Bank")!;
+
+        var found = ExploreServer(
+            run => run.Seed == 7 ? new Shell((Process)Activator.CreateInstance(type)!) : new Shell(CreateIdle()));
+
+        Assert.Contains("“Balance”", found.ToString());
+    }
+
+    [Fact, Slow]
+    public void A_table_that_a_class_of_another_project_only_reads_passes()
+    {
+        var type = CompileBanks().GetType("BankWithTable")!;
+
+        ExploreServer(_ => (Process)Activator.CreateInstance(type)!).AssertYes();
+    }
+
+    private static System.Reflection.Assembly CompileBanks() => OwnProject.Compile(
+        "Banks",
+        """
+        using Workbook.Sim;
+        public class Bank : Process
+        {
+            static int Balance;
+            protected override void Receive(Message message, Sender from) => Balance++;
+        }
+        public class BankWithHelper : Process
+        {
+            protected override void Receive(Message message, Sender from) => Ledger.Add();
+        }
+        public class BankThatUndoes : Process
+        {
+            static int IsOpen;
+            protected override void Receive(Message message, Sender from)
+            {
+                System.Threading.Interlocked.Increment(ref IsOpen);
+                After(System.TimeSpan.Zero, () => System.Threading.Interlocked.Decrement(ref IsOpen));
+            }
+        }
+        public class BankWithTable : Process
+        {
+            static readonly int[] Fees = [1, 2];
+            protected override void Receive(Message message, Sender from) => Note($"{Fees[1]}");
+        }
+        """,
+        helper: "public static class Ledger { static int Total; public static void Add() => Total++; }");
+
+    private static Script CreateIdle() => new(_ => Task.CompletedTask, (_, _, _) => { });
+
     private static void AssertNamed(string field, Action<Simulation> handle)
     {
         var found = ExploreHandler(handle);
@@ -61,12 +126,22 @@ public sealed class GlobalStateTests
         Assert.Contains($"“{field}”", found.ToString());
     }
 
-    private static Exploration ExploreHandler(Action<Simulation> handle) => Explore.Runs(8, run =>
+    private static Exploration ExploreHandler(Action<Simulation> handle) =>
+        ExploreServer(run => new Script(_ => Task.CompletedTask, (_, _, _) => handle(run)));
+
+    private static Exploration ExploreServer(Func<Simulation, Process> create) => Explore.Runs(8, run =>
     {
-        run.Add("server", () => new Script(_ => Task.CompletedTask, (_, _, _) => handle(run)));
+        run.Add("server", () => create(run));
         run.Add("client", () => new PingClient("server", 2, 10.Milliseconds()));
         run.Always("anything", () => true).RunFor(1.Seconds());
     });
+
+    private sealed class Shell(Process layer) : LayeredProcess
+    {
+        protected override void Start() => StartLayers(layer);
+
+        protected override Process LayerFor(Message message) => layer;
+    }
 
     private record Counter
     {
