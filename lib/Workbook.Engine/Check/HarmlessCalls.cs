@@ -12,7 +12,7 @@ namespace Workbook.Check;
 /// </remarks>
 internal static class HarmlessCalls
 {
-    /// <summary>The namespaces of whole packages, whose code needs no search.</summary>
+    /// <summary>The names of whole packages, whose code needs no search.</summary>
     private static readonly string[] Packages =
     [
         // The library's packages.
@@ -22,6 +22,9 @@ internal static class HarmlessCalls
         // A notebook or a coverage tool adds such calls to a reader's code.
         "Workbook.Browser.", "Workbook.Cells.", "Microsoft.DotNet.Interactive.", "Microsoft.AspNetCore.Html.",
         "Coverlet.", "Microsoft.CodeCoverage.",
+
+        // A cell prints with these two types, which are in the global namespace.
+        ".CellFunctions", ".DisplayedValue",
 
         // The assertions of tests.
         "AwesomeAssertions.", "FluentAssertions.", "Microsoft.VisualStudio.TestTools.", "NUnit.", "Shouldly.", "Xunit.",

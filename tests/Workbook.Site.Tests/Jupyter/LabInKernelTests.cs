@@ -92,6 +92,30 @@ public sealed class LabInKernelTests : IDisposable
         await notebook.ShowAsync("class Server { record Waiter; Waiter first; } var server = new Server();");
     }
 
+    [Fact]
+    public async Task A_process_that_loops_and_shows_values_gets_its_verdict()
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+
+        await notebook.ShowAsync("""
+            using Workbook.Sim;
+            record Tick : Message;
+            class Shower : Process
+            {
+                protected override void Start() => Send(Self, new Tick());
+                protected override void Receive(Message message, Sender from)
+                {
+                    foreach (var number in new[] { 1, 2 }) display(number).Update(HTML("done"));
+                }
+            }
+            Workbook.Check.Explore.Runs(1, run =>
+            {
+                run.Add("p", () => new Shower());
+                run.Always("anything", () => true).RunFor(1.Seconds());
+            }).AssertYes();
+            """);
+    }
+
     private string Load(string code) =>
         $"#load \"{_folder.Write("MyRaft.cs", $"using Workbook.Raft; using Workbook.Sim;\n{code}")}\"\n";
 
