@@ -32,6 +32,7 @@ internal sealed class KernelNotebook : IAsyncDisposable
     private readonly CancellationToken _stop;
     private readonly List<PackageDirective> _packages = [];
     private Task<CellProcess> _process;
+    private IReadOnlyList<string> _deletedCellIds = [];
     private volatile CancellationTokenSource _interrupt = new();
 
     /// <summary>Starts the process at once, so that it is warm for the first cell.</summary>
@@ -100,7 +101,8 @@ internal sealed class KernelNotebook : IAsyncDisposable
         foreach (var (name, expression) in request.Content["user_expressions"] as JsonObject ?? [])
         {
             // The parentheses keep out declarations, which would change the notebook.
-            var result = await RunCellAsync(request, $"({expression}\n)", isSilent: true, interrupt);
+            var outsideCell = request with { CellId = null };
+            var result = await RunCellAsync(outsideCell, $"({expression}\n)", isSilent: true, interrupt);
             values[name] = CreateReply(result, _output.CreateSilentResultContent());
         }
 
@@ -142,7 +144,15 @@ internal sealed class KernelNotebook : IAsyncDisposable
             // as optional while the reader is offline. A wrong name or version still fails.
             List<string> tags = restored is { IsOffline: true } ? [CellTag.Ecosystem] : [];
             if (request.ExpectsError) tags.Add(CellTag.RaisesException);
-            var cell = new RunCell(History.Count, code, tags, restored?.Packages, restored?.Problem) { Id = id };
+            var cell = new RunCell(History.Count, code, tags, restored?.Packages, restored?.Problem)
+            {
+                Id = id,
+                EditorId = request.CellId,
+                // "Run All" repeats the same list with each cell, even after a deleted cell is
+                // back.
+                DeletedEditorIds = [.. request.DeletedCellIds.Except(_deletedCellIds)],
+            };
+            _deletedCellIds = request.DeletedCellIds;
             Func<string, Task<string?>>? askLine = null;
             if (KernelInput.IsAllowed(request)) askLine = prompt => AskLineAsync(request, prompt);
 

@@ -26,6 +26,14 @@ internal sealed record JupyterRequest(Send Reply, byte[][] Route, byte[] Header,
     /// <summary>Whether the editor has sent the cell's tag <c>raises-exception</c>.</summary>
     public bool ExpectsError { get; init; }
 
+    /// <summary>The id of the request's cell. JupyterLab and VS Code send one.</summary>
+    public string? CellId { get; init; }
+
+    /// <summary>
+    /// The ids of the cells that were deleted lately. Only JupyterLab sends them.
+    /// </summary>
+    public IReadOnlyList<string> DeletedCellIds { get; init; } = [];
+
     /// <summary>The request's code; empty if it has none. Broken text throws here, too.</summary>
     public string Code { get; } = Content["code"] is JsonValue code && code.TryGetValue(out string? text) ? text : "";
 
@@ -76,10 +84,15 @@ internal sealed class MessageFormat(string key)
         {
             var type = (string?)JsonNode.Parse(header)?["msg_type"];
             if (type is null || JsonNode.Parse(content) is not JsonObject arguments) return null;
+
+            // JupyterLab sends a cell's metadata with its code. VS Code sends no tags.
+            var cell = JsonNode.Parse(metadata) as JsonObject ?? [];
             return new JupyterRequest(reply, route, header, type, arguments)
             {
                 ParentId = ReadMessageId(parent),
-                ExpectsError = HasTag(metadata, CellTag.RaisesException),
+                ExpectsError = ReadTexts(cell["tags"]).Contains(CellTag.RaisesException),
+                CellId = cell["cellId"]?.ToString(),
+                DeletedCellIds = ReadTexts(cell["deletedCells"]),
             };
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
@@ -88,11 +101,7 @@ internal sealed class MessageFormat(string key)
         }
     }
 
-    /// <summary>JupyterLab sends a cell's metadata with its code. VS Code sends no tags.</summary>
-    private static bool HasTag(byte[] metadata, string tag) =>
-        JsonNode.Parse(metadata) is JsonObject members
-        && members["tags"] is JsonArray tags
-        && tags.Any(value => value?.ToString() == tag);
+    private static List<string> ReadTexts(JsonNode? list) => [.. (list as JsonArray ?? []).Select(item => $"{item}")];
 
     /// <summary>Writes a message as frames.</summary>
     /// <param name="route">The route of a request, or a topic.</param>

@@ -39,6 +39,14 @@ internal sealed record RunCell(
     /// The unique id by which reports name the cell. In an editor, <see cref="Number"/> may repeat.
     /// </summary>
     public int Id { get; init; }
+
+    /// <summary>
+    /// The editor's id of the cell, which is the same in each run; null if it sends none.
+    /// </summary>
+    public string? EditorId { get; init; }
+
+    /// <summary>The editor's ids of the cells that were deleted since the last run.</summary>
+    public IReadOnlyList<string> DeletedEditorIds { get; init; } = [];
 }
 
 /// <summary>Give a cell the reader's line, or null for the end of the input.</summary>

@@ -25,7 +25,8 @@ internal sealed class CellEngine
     private readonly NotebookReferences _references;
     private readonly string _folder;
     private readonly SkippedCells _skippedCells = new();
-    private readonly OutdatedTypes _outdatedTypes = new();
+    private readonly CellVersions _cellVersions = new();
+    private readonly OutdatedTypes _outdatedTypes;
     private ScriptOptions _options;
     private ScriptState _state;
     private bool _hasRunCode;
@@ -38,6 +39,7 @@ internal sealed class CellEngine
         _kernels = kernels;
         _references = references;
         _folder = folder;
+        _outdatedTypes = new(_cellVersions);
         _options = WithoutReferences(state.Script.Options);
         _state = state;
     }
@@ -83,6 +85,7 @@ internal sealed class CellEngine
     /// <exception cref="OperationCanceledException">The cell was interrupted.</exception>
     internal async Task<CellEnded> RunAsync(RunCell cell, CellSink sink, CancellationToken interrupt)
     {
+        _cellVersions.BeginRun(cell);
         var tree = Parse(cell.Source);
         if (tree.GetCompilationUnitRoot(interrupt).NamesLibrary()) _cellWithLibrary = $"cell {cell.Number}";
         var parts = CellPart.Of(cell.Source);
@@ -192,6 +195,7 @@ internal sealed class CellEngine
         _hasRunCode = true;
         _options = WithoutReferences(_options);
         _outdatedTypes.RememberSuccess(compilation);
+        _cellVersions.RememberSuccess(compilation, rewritten: _state.Script.GetCompilation());
         if (_state.Exception is { } exception)
         {
             ValueForms.ShowPictureOf(exception);

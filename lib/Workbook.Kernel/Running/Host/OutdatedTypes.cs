@@ -4,10 +4,11 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Workbook.Kernel.Running.Host;
 
 /// <summary>
-/// Remembers the types whose new version has failed to compile. The kernel still has their earlier
-/// version, and a test of that one would look like a test of the code in sight.
+/// Finds the use of a type whose new version has failed to compile, or that its cell no longer
+/// declares. The kernel still has the earlier version, and a test of that one would look like a
+/// test of the code in sight.
 /// </summary>
-internal sealed class OutdatedTypes
+internal sealed class OutdatedTypes(CellVersions versions)
 {
     private readonly Dictionary<string, string> _failedCellByType = [];
 
@@ -39,26 +40,40 @@ internal sealed class OutdatedTypes
     /// </summary>
     internal string? FindRefusal(Compilation cell)
     {
-        if (_failedCellByType.Count == 0) return null;
+        if (_failedCellByType.Count == 0 && !versions.HasReplacedTypes) return null;
 
         var members = ListMembers(cell).ToList();
         var statements = members.Where(member => member is GlobalStatementSyntax or FieldDeclarationSyntax);
-        var names = statements.SelectMany(statement => ListUsedNames(new(cell, statement))).Distinct().ToList();
-        for (var index = 0; index < names.Count; index++)
+        var pending = new Queue<ISymbol>(statements.SelectMany(statement => ListUsedSymbols(new(cell, statement))));
+        HashSet<string> searchedNames = [];
+        while (pending.TryDequeue(out var symbol))
         {
-            var name = names[index];
+            var name = symbol.Name;
             var ownDeclaration = members.Find(member => ListDeclaredNames(member).Contains(name));
-            if (ownDeclaration is null && _failedCellByType.TryGetValue(name, out var failedCell))
-            {
-                return $"{name} did not compile in {failedCell}, so this cell would use an earlier version. "
-                    + $"Correct the cell with {name}, and run it again.";
-            }
+            if (ownDeclaration is null && ExplainIfOutdated(symbol) is { } reason) return reason;
+
+            var isNew = searchedNames.Add(name);
+            if (!isNew) continue;
 
             var code = ownDeclaration is null ? _codeByName.GetValueOrDefault(name, []) : [new(cell, ownDeclaration)];
-            names.AddRange([.. code.SelectMany(ListUsedNames).Except(names)]);
+            foreach (var used in code.SelectMany(ListUsedSymbols)) pending.Enqueue(used);
         }
 
         return null;
+    }
+
+    private string? ExplainIfOutdated(ISymbol symbol)
+    {
+        var name = symbol.Name;
+        if (_failedCellByType.TryGetValue(name, out var failedCell))
+        {
+            return $"{name} did not compile in {failedCell}, so this cell would use an earlier version. "
+                + $"Correct the cell with {name}, and run it again.";
+        }
+
+        if (!versions.IsReplaced(symbol)) return null;
+        return $"This cell would use an earlier version of {name}, which its cell no longer declares. "
+            + "Run the cells above again. If you have renamed it, use the new name in all of them.";
     }
 
     private void RememberAssignments(Compilation cell, SyntaxNode statement)
@@ -66,7 +81,11 @@ internal sealed class OutdatedTypes
         foreach (var assignment in statement.DescendantNodes().OfType<AssignmentExpressionSyntax>())
         {
             var variable = ListNames(assignment.Left).FirstOrDefault()?.Identifier.ValueText ?? "";
-            _codeByName.GetValueOrDefault(variable)?.Add(new(cell, assignment.Right));
+            if (!_codeByName.TryGetValue(variable, out var code)) continue;
+
+            // The new value takes the place of those that this cell has assigned in earlier runs.
+            code.RemoveAll(old => old.Node is ExpressionSyntax && versions.IsEarlierRunOfThisCell(old.Cell));
+            code.Add(new(cell, assignment.Right));
         }
     }
 
@@ -83,17 +102,17 @@ internal sealed class OutdatedTypes
         code.DescendantNodesAndSelf().OfType<SimpleNameSyntax>();
 
     /// <summary>
-    /// The notebook's own top-level names that the code uses. A parameter, a member or a nested
-    /// type of the same name is something else.
+    /// The notebook's own types, functions and variables that the code uses. A parameter, a member
+    /// or a nested type of the same name is something else.
     /// </summary>
-    private static IEnumerable<string> ListUsedNames(Code code)
+    private static IEnumerable<ISymbol> ListUsedSymbols(Code code)
     {
         var model = code.Cell.GetSemanticModel(code.Node.SyntaxTree);
         return from name in ListNames(code.Node)
                let meaning = model.GetSymbolInfo(name)
                let symbol = meaning.Symbol ?? meaning.CandidateSymbols.FirstOrDefault()
                where symbol is { ContainingSymbol: INamedTypeSymbol { IsScriptClass: true } }
-               select symbol.Name;
+               select symbol;
     }
 
     private static IEnumerable<string> ListDeclaredNames(MemberDeclarationSyntax member) => member switch
