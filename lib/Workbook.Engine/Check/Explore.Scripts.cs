@@ -43,13 +43,17 @@ public static partial class Explore
     {
         var globals = new GlobalState(script);
         if (ProbeGlobals(globals, play) is { } change) return CreateUnknownResult(count, change);
-        if (globals.FindEarlierChange() is { } earlierChange) return CreateUnknownResult(count, earlierChange);
 
         try
         {
             var scenarioCode = $"_schedule => ScenarioRun.Play(_schedule, {expression})";
-            var exploration = Seeds(count, schedule => play(ScenarioRunner.CreateRun(schedule)), scenarioCode);
-            if (globals.FindChange() is { } rareChange) return CreateUnknownResult(count, rareChange);
+            var probedCount = globals.FieldCount;
+            var exploration = Seeds(
+                count, schedule => play(globals.WatchClassesOf(ScenarioRunner.CreateRun(schedule))), scenarioCode);
+
+            // The classes that the runs have booted may have fields that no probe has seen.
+            var rareChange = globals.FieldCount > probedCount ? ProbeGlobals(globals, play) : globals.FindChange();
+            if (rareChange is not null) return CreateUnknownResult(count, rareChange);
 
             if (exploration.Coverage.SentMessages == 0)
                 exploration = exploration with { UnknownReason = new("No process sent a message.") };
@@ -70,7 +74,7 @@ public static partial class Explore
     {
         const int probeRuns = 3;
         const int probeEvents = 100;
-        if (globals.IsEmpty) return null;
+        if (globals.FieldCount == 0) return null;
 
         for (ulong seed = 0; seed < probeRuns; seed++)
         {
@@ -84,7 +88,7 @@ public static partial class Explore
             };
             try
             {
-                PlayScenario(_ => play(run), seed);
+                PlayScenario(_ => play(globals.WatchClassesOf(run)), seed);
             }
             catch (ScenarioException failure) when (!failure.IsCancellation)
             {
@@ -93,7 +97,7 @@ public static partial class Explore
             }
         }
 
-        return globals.FindChange();
+        return globals.FindChange() ?? globals.FindEarlierChange();
     }
 
     private static Exploration CreateUnknownResult(int count, string reason) =>

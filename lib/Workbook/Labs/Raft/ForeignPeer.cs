@@ -9,6 +9,11 @@ internal abstract class ForeignPeer : RaftPeer
     public RaftHarness Harness { get; set; } = null!;
 
     /// <summary>
+    /// Its messages only stand for bytes, which it finds by identity. So none is copied.
+    /// </summary>
+    internal sealed override bool HasUserClass => false;
+
+    /// <summary>
     /// The fields for the monitor and the replay. A log is a list of <see cref="LogEntry"/>. A
     /// replay may read them after <see cref="Shutdown"/>.
     /// </summary>
