@@ -21,16 +21,16 @@ public sealed record CheckSummary(string Kind, string Headline, string Explanati
             var failure = CheckFailure.Of(counterexample);
             var share = check.Counterexample is null
                 ? $"{Words.Count(check.Runs, "random run")} missed this attack."
-                : $"{Words.Number(check.Violations.Count)} of {Words.Count(check.Runs, "run")} went wrong.";
+                : check.DescribeFailureRate();
             return new(kind, failure.Headline, failure.Explanation, $"{failure.PropertyNote} {share}".TrimStart());
         }
 
         if (check.UnknownReason.Value is { } reason)
             return new("unknown", "These runs prove nothing.", Explanation: "", reason);
 
-        var reach = check.Coverage.Faults?.ToString() ?? "The runs tried no crashes and no network faults.";
-        var detail = $"{check.SlownessNote} {reach}".TrimStart();
-        return new(check.IsSlow ? "slow" : "passed", check.DescribeVerdict(), Explanation: "", detail);
+        var tried = check.Coverage.Faults?.ToString() ?? "The runs tried different timings";
+        var detail = $"{check.SlownessNote} {check.Omissions.Qualify(tried)}".TrimStart();
+        return new(check.IsSlow ? "slow" : "passed", $"{check.DescribePass()}.", Explanation: "", detail);
     }
 
     /// <summary>The verdict in two lines, and then the facts that a stage would show.</summary>

@@ -15,9 +15,6 @@ public static partial class Explore
     // the one that ends first is shrunk further, because shrinking is slow.
     private const int MaxCandidates = 8;
 
-    // Orders are explored in batches of a fixed size, so that every machine finds the same runs.
-    private const int OrderBatchSize = 256;
-
     // The cores take their work in chunks. Many small chunks keep all cores busy until the end.
     private const int TargetChunkCount = 64;
     private const int MaxChunkSize = 100;
@@ -59,52 +56,52 @@ public static partial class Explore
         [CallerArgumentExpression(nameof(scenario))] string expression = "")
     {
         var steps = CountSteps(scenario);
-        return ExploreSchedules(
+        var exploration = ExploreSchedules(
             count,
             seed => Schedule.Priorities(seed, depth, steps, slack),
             MakeShrinkable(scenario),
             $"runs by priorities of depth {depth}",
             expression);
+        return exploration with { Omissions = exploration.Omissions.WithSlack(slack ?? PriorityRule.DefaultSlack) };
     }
 
     /// <summary>
-    /// Runs the scenario from the start once for every possible order of its events. Use it for
-    /// small scenarios, where all orders can be enumerated.
+    /// Runs the scenario from the start once for every order of its events, and stops at the first
+    /// failure. Use it for small scenarios, where all orders can be enumerated. If the scenario has
+    /// losses, duplicates or random draws that the bounds leave out, the verdict is never yes, and
+    /// the result names the bound to pass.
     /// </summary>
     /// <param name="scenario">Plays one run, as for <see cref="Seeds"/>.</param>
-    /// <param name="bounds">The allowed losses, crashes and events per run. The default is no loss,
-    /// no crash, and 10,000 events.</param>
-    /// <param name="runs">The limit on runs; 1 or more. If there are more orders,
-    /// <see cref="Exploration.IsComplete"/> is false, but the verdict can still be yes.</param>
+    /// <param name="bounds">The allowed faults and events per run. The default is one or two early
+    /// timers, no loss, duplicate or crash, and 10,000 events.</param>
+    /// <param name="runs">The limit on runs; 1 or more. If there are more orders, the result says
+    /// that it is incomplete, but the verdict can still be yes.</param>
+    /// <param name="countFailures">Goes on after a failure, counts the orders that fail, and shows
+    /// the shortest of them.</param>
     /// <param name="expression">Leave it out: the compiler fills it in.</param>
+    /// <exception cref="ArgumentException">A bound is negative, or the scenario does not hand its
+    /// schedule to its simulation.</exception>
     /// <exception cref="ScenarioException">The scenario threw outside any process, and no run broke
     /// a property.</exception>
     public static Exploration Everything(
         Func<Schedule, ScenarioRun> scenario,
         Bounds? bounds = null,
         int runs = 1_000_000,
+        bool countFailures = false,
         [CallerArgumentExpression(nameof(scenario))] string expression = "")
     {
         if (runs < 1) throw new ArgumentOutOfRangeException(nameof(runs), runs, "Explore at least one order.");
+        bounds?.Validate();
 
         var stopwatch = Stopwatch.StartNew();
-        var orders = new OrderSearch(scenario, bounds ?? new Bounds(), runs);
-        var orderCount = 0;
-        using var progress = LongWork.ShowProgress(() => $"{orderCount:N0} orders tried");
-        while (orders.TryTakeBatch(OrderBatchSize, out var prefixes))
-        {
-            var results = orders.Tally.Failures.PlayAll(prefixes.Count, index => orders.PlayOrder(prefixes[index]));
-            foreach (var result in results) orders.Add(result);
-            orderCount += results.Count;
-        }
+        var search = new OrderSearch(PlayOrder, bounds ?? new Bounds(), runs, countFailures);
+        using var progress = LongWork.ShowProgress(() => $"{search.PlayedCount:N0} orders tried");
+        search.Run();
 
-        var exploration = orders.Tally.ToExploration(stopwatch.Elapsed, schedule => PlayScenario(scenario, schedule));
+        var exploration = search.AddScope(search.Tally.ToExploration(stopwatch.Elapsed, PlayOrder));
         return exploration with
         {
-            Kind = "orders",
-            IsComplete = orders.IsComplete,
-            TruncatedRuns = orders.TruncatedRuns,
-            ReplayFirstRun = () => PlayOrder(Schedule.Choices([], bounds) with { Trace = TraceLimit.Unlimited }),
+            ReplayFirstRun = () => PlayOrder(Schedule.Choices([], search.Bounds) with { Trace = TraceLimit.Unlimited }),
             LazyCounterexample = LongWork.Defer(ReplayShortestFailure),
         };
 
@@ -113,7 +110,7 @@ public static partial class Explore
         ShrunkRun? ReplayShortestFailure()
         {
             if (exploration.Violations.Count == 0) return null;
-            var shortest = orders.Tally.ListSmallestFailures(count: 1).Single();
+            var shortest = search.Tally.ListSmallestFailures(count: 1).Single();
             var replay = ReplayWithTrace(PlayOrder, shortest);
             return new ShrunkRun(replay.Run.Seed, replay, FormatReproCode(expression, replay.Run.Schedule));
         }

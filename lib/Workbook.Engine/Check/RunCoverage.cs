@@ -41,6 +41,12 @@ internal readonly record struct RunCoverage(
     /// <summary>The messages that were sent.</summary>
     public long SentMessages { get; init; }
 
+    /// <summary>Whether a run had nodes. Threads that share memory have none.</summary>
+    public bool HasNodes { get; init; }
+
+    /// <summary>Whether a node has written a file.</summary>
+    public bool HasFiles { get; init; }
+
     /// <summary>The faults that were planned.</summary>
     public long PlannedFaults { get; init; }
 
@@ -92,6 +98,8 @@ internal readonly record struct RunCoverage(
             HistoryGap = scenario.HistoryGap,
             UsefulHistories = scenario is { History: not null, HistoryGap: null } ? 1 : 0,
             SentMessages = run.Network.Sent,
+            HasNodes = run.Nodes.Count > 0,
+            HasFiles = run.Nodes.Any(node => node.Disk.Contents.Count > 0),
             Faults = TriedFaults.Of(run),
             PlannedFaults = run.Faults.Count,
             StartedFaults = run.Faults.Count(fault => fault is not ActionTrigger && fault.At <= run.Now.SinceStart),
@@ -113,6 +121,8 @@ internal readonly record struct RunCoverage(
         HistoryGap = ChooseHistoryGap(HistoryGap, other.HistoryGap),
         UsefulHistories = UsefulHistories + other.UsefulHistories,
         SentMessages = SentMessages + other.SentMessages,
+        HasNodes = HasNodes || other.HasNodes,
+        HasFiles = HasFiles || other.HasFiles,
         Faults = TriedFaults.Combine(Faults, other.Faults),
         PlannedFaults = PlannedFaults + other.PlannedFaults,
         StartedFaults = StartedFaults + other.StartedFaults,

@@ -54,6 +54,8 @@ internal sealed class Tally
 
     public int Runs { get; private set; }
 
+    public bool HasViolation => _violations.Count > 0;
+
     /// <summary>The runs that threw, which <see cref="Runs"/> leaves out.</summary>
     public ScenarioFailures Failures { get; } = new();
 
@@ -115,6 +117,7 @@ internal sealed class Tally
         return new(Runs + Failures.Count, elapsed, _violations, _reachedCountByName)
         {
             Coverage = _coverage,
+            Omissions = Omissions.Of(_coverage),
             Failures = Failures,
             UnknownReason = LongWork.Defer(() => FindUnknownReason(scenario)),
             NeverReached = [.. NeverReached],

@@ -10,6 +10,8 @@ internal sealed class TriedFaults
 
     private TriedFaults(Dictionary<FaultEffect, TimeSpan> longestByEffect) => _longestByEffect = longestByEffect;
 
+    public IReadOnlyCollection<FaultEffect> Effects => _longestByEffect.Keys;
+
     /// <summary>Null for a run without faults.</summary>
     public static TriedFaults? Of(Simulation run) =>
         run.FaultMeter.Read() is { Count: > 0 } faults ? new TriedFaults(faults) : null;
@@ -25,7 +27,7 @@ internal sealed class TriedFaults
     }
 
     /// <summary>
-    /// <c>The runs tried crashes (up to 2 s) and duplicate messages.</c> Each kind has its own
+    /// <c>The runs tried crashes (up to 2 s) and duplicate messages</c>. Each kind has its own
     /// length, because a long crash proves nothing about a long partition.
     /// </summary>
     public override string ToString()
@@ -33,7 +35,7 @@ internal sealed class TriedFaults
         // Words.List would leave out the last kinds of a long list.
         var kinds = _longestByEffect.Keys.Order().Select(Describe).ToList();
         var list = kinds.Count == 1 ? kinds[0] : $"{string.Join(", ", kinds.SkipLast(1))} and {kinds[^1]}";
-        return $"The runs tried {list}.";
+        return $"The runs tried {list}";
     }
 
     private string Describe(FaultEffect effect)

@@ -33,6 +33,9 @@ internal sealed class Properties(Simulation run)
         /// <summary>A fault that a viewer adds by hand postpones the deadline, too.</summary>
         public Instant DeadlineIn(Simulation run) =>
             run.FaultLog.EndOf(FaultSource.Viewer, notBefore: StartIn(run)) + Within;
+
+        /// <summary>The deadline, or a later one if a search has let a timer come early.</summary>
+        public Instant LastChanceIn(Simulation run) => run.PostponeForEarlyTimers(DeadlineIn(run), Within);
     }
 
     private int InvariantCount => _invariants.Count + _monitors.Count;
@@ -66,6 +69,9 @@ internal sealed class Properties(Simulation run)
     /// The latest deadline of any open goal; the start of the run when none is left.
     /// </summary>
     public Instant LastDeadline => _goals.Count == 0 ? Instant.Start : _goals.Max(goal => goal.DeadlineIn(run));
+
+    /// <summary>The same, with the extra time that early timers have earned.</summary>
+    public Instant LastChance => _goals.Count == 0 ? Instant.Start : _goals.Max(goal => goal.LastChanceIn(run));
 
     public void AddAlways(Property property, Func<bool> holds) => _invariants.Add((property, holds));
 
@@ -164,13 +170,13 @@ internal sealed class Properties(Simulation run)
         for (var index = 0; index < _goals.Count; index++)
         {
             var goal = _goals[index];
-            if (goal.DeadlineIn(run) >= time) continue;
+            if (goal.LastChanceIn(run) >= time) continue;
             _goals.RemoveAt(index);
             index--;
 
             if (EvaluateCondition(goal.Name, goal.Holds)) continue;
             var missing = RunCheck(goal.Name, goal.DescribeMissing) ?? "";
-            run.ReportViolation(CreateTimeoutViolation(goal.Property, goal.Within, missing), goal.DeadlineIn(run));
+            run.ReportViolation(CreateTimeoutViolation(goal.Property, goal.Within, missing), goal.LastChanceIn(run));
         }
     }
 

@@ -16,6 +16,8 @@ public sealed class Rng
     private const ulong GoldenGamma = 0x9E3779B97F4A7C15;
     private const ulong FnvPrime = 0x100000001B3;
 
+    private readonly ulong _seed;
+
     // The 256 bits of state: s[0] to s[3] in the reference code.
     private ulong _s0;
     private ulong _s1;
@@ -24,7 +26,7 @@ public sealed class Rng
 
     public Rng(ulong seed)
     {
-        Seed = seed;
+        _seed = seed;
         _s0 = SplitMix(ref seed);
         _s1 = SplitMix(ref seed);
         _s2 = SplitMix(ref seed);
@@ -32,17 +34,27 @@ public sealed class Rng
     }
 
     /// <summary>The seed that this stream was made from.</summary>
-    public ulong Seed { get; }
+    public ulong Seed
+    {
+        get
+        {
+            OnUsed?.Invoke();
+            return _seed;
+        }
+    }
+
+    /// <summary>Is called at each draw from this stream, or from one of its forks.</summary>
+    internal Action? OnUsed { get; init; }
 
     /// <summary>
     /// A separate stream for the given name. It does not depend on earlier draws from this stream.
     /// </summary>
     public Rng Fork(string name)
     {
-        var state = Seed;
+        var state = _seed;
         var hash = SplitMix(ref state);
         foreach (var letter in name) hash = (hash ^ letter) * FnvPrime;
-        return new Rng(SplitMix(ref hash));
+        return new Rng(SplitMix(ref hash)) { OnUsed = OnUsed };
     }
 
     /// <summary>
@@ -51,13 +63,14 @@ public sealed class Rng
     /// </summary>
     public Rng Fork(long number)
     {
-        var mixed = Seed + GoldenGamma * (ulong)(number + 1);
-        return new Rng(SplitMix(ref mixed));
+        var mixed = _seed + GoldenGamma * (ulong)(number + 1);
+        return new Rng(SplitMix(ref mixed)) { OnUsed = OnUsed };
     }
 
     /// <summary>64 random bits.</summary>
     public ulong NextUInt64()
     {
+        OnUsed?.Invoke();
         var result = BitOperations.RotateLeft(_s1 * 5, 7) * 9;
         var shifted = _s1 << 17;
         _s2 ^= _s0;

@@ -12,7 +12,24 @@ public sealed record Schedule
     private Schedule(ulong seed) => Seed = seed;
 
     /// <summary>The seed for all random draws.</summary>
-    public ulong Seed { get; init; }
+    public ulong Seed
+    {
+        get
+        {
+            OnSeedUsed?.Invoke();
+            return UnwatchedSeed;
+        }
+        init => UnwatchedSeed = value;
+    }
+
+    /// <summary>The seed, for engine code that lets nothing in the run depend on it.</summary>
+    internal ulong UnwatchedSeed { get; private init; }
+
+    /// <summary>
+    /// Is called when the scenario reads the seed, or its run draws a random number. A search of
+    /// all orders learns from it that another seed might give another run.
+    /// </summary>
+    internal Action? OnSeedUsed { get; init; }
 
     /// <summary>
     /// The amount of trace to keep. With null the scenario decides, and the default is the whole
@@ -95,7 +112,8 @@ public sealed record Schedule
     /// 0. Messages take no time: they arrive when they are chosen.
     /// </summary>
     /// <param name="choices">One number per decision, each 0 or more.</param>
-    /// <param name="bounds">The available choices; by default, only the order of events.</param>
+    /// <param name="bounds">The available choices; by default, only the order of events,
+    /// with no early timer.</param>
     /// <param name="seed">Decides all other random draws.</param>
     public static Schedule Choices(IEnumerable<int> choices, Bounds? bounds = null, ulong seed = 0)
     {
@@ -129,48 +147,6 @@ public sealed record Schedule
 
     /// <summary>A short text that can be pasted into a cell, and read back.</summary>
     public override string ToString() => ScheduleText.Write(this);
-}
-
-/// <summary>
-/// The available choices and their limits, for a run in which every step is chosen.
-/// </summary>
-public sealed record Bounds
-{
-    /// <summary>The number of events after which a run is cut off; 10,000 by default.</summary>
-    public int Steps { get; init; } = 10_000;
-
-    /// <summary>The maximum number of lost messages per run; 0 by default.</summary>
-    public int Losses { get; init; }
-
-    /// <summary>
-    /// The maximum number of crashes per run; 0 by default. A node may crash at any step, and
-    /// restart at any later step.
-    /// </summary>
-    public int Crashes { get; init; }
-
-    /// <summary>The nodes that may crash; all of them when empty.</summary>
-    public IReadOnlyList<NodeId> Crashing { get; init; } = [];
-
-    /// <summary>
-    /// The distance that time may run ahead of pending events. With 0, time passes only when
-    /// nothing else can happen, so timers wait for all messages. With
-    /// <see cref="TimeSpan.MaxValue"/>, any node's next timer may fire at any step.
-    /// </summary>
-    public TimeSpan Slack { get; init; }
-
-    /// <summary>
-    /// Nodes that interact with others only through messages: they share no variable, and no
-    /// history that records which came first. If runs differ only in the order of events at two
-    /// nodes, and one of those nodes is listed here, exploring one run is enough (sleep sets,
-    /// Godefroid 1996) and still reaches every state. An empty list treats all orders as different.
-    /// </summary>
-    public IReadOnlyList<NodeId> Independent { get; init; } = [];
-
-    /// <summary>
-    /// Skips equivalent runs of threads that share memory. If runs differ only in the order of
-    /// steps that share no data, or only read it, exploring one run is enough.
-    /// </summary>
-    public bool SkipEquivalent { get; init; }
 }
 
 /// <summary>See <see cref="Schedule.Priorities"/>.</summary>

@@ -36,6 +36,12 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
     /// <summary>Whether a trace or a watcher reads the notes. If not, skip costly ones.</summary>
     public bool IsTraced => run.IsRecording;
 
+    /// <summary>
+    /// Whether a step's jitter has an effect. If not, don't draw one: a search of all orders would
+    /// assume that the run depends on that draw.
+    /// </summary>
+    public bool UsesJitter => run.ChosenOrder is null;
+
     /// <summary>Schedules a thread's next step, or moves it if it is scheduled already.</summary>
     /// <param name="thread">The thread that takes the step.</param>
     /// <param name="step">The step. Each action needs a new object.</param>
@@ -57,7 +63,7 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
         }
 
         var due = run.Now + delay;
-        if (run.ChosenOrder is null) due += jitter;
+        if (UsesJitter) due += jitter;
         step.Event ??= new StepEvent(step, lane);
         run.Replan(due, step.Event);
     }
@@ -87,6 +93,8 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
     private sealed class StepEvent(AtomicStep step, Lane lane) : SimEvent
     {
         public override Lane Lane => lane;
+
+        public override bool CanBeLate => true;
 
         private AtomicStep Step => step;
 

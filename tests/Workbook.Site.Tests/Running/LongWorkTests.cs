@@ -50,6 +50,12 @@ public sealed class LongWorkTests : IDisposable
                 .Reduce((word, ones) => ones.Sum()).Run("lines.txt");
             """, @"\d of \d+ map tasks"),
         ("Explore.Measure(10_000_000, Delay);", @"\d runs"),
+        ("""
+            Explore.Everything(order => ScenarioRun.Play(order, run =>
+            {
+                for (var step = 0; step < 40; step++) Delay(run.Choose(2));
+            }));
+            """, @"\d orders"),
         ("isSlow = true; _ = explored.Counterexample;", "shrinking"),
         ("Miner.Mine(BitcoinHeader.Parse(new byte[80]), 200, new() { Threads = 1 });", @"\d hashes"),
         ("""

@@ -15,7 +15,9 @@ public sealed class ExplorationVerdictTests
 
         found.AssertYes();
         Assert.Equal(
-            "Nothing went wrong in 10 runs.\nThe properties held through 20 events and 20 messages.", found.ToString());
+            "Nothing went wrong in 10 runs, without crashes, lost messages, duplicates, cut links, pauses, "
+                + "wrong clocks or extra delays.\nThe properties held through 20 events and 20 messages.",
+            found.ToString());
     }
 
     [Theory]

@@ -7,7 +7,7 @@ namespace Workbook.Tests.Check;
 public sealed class ExploreRunsTests
 {
     [Theory]
-    [InlineData("is right", Verdict.Yes, "Nothing went wrong in 20 runs.")]
+    [InlineData("is right", Verdict.Yes, "Nothing went wrong in 20 runs, without crashes")]
     [InlineData("is silent", Verdict.Unknown, "No process sent a message.")]
     [InlineData("floods", Verdict.Unknown, "A run had more than 100,000 events")]
     [InlineData("spins", Verdict.Unknown, "A run had more than 100,000 events")]
@@ -50,7 +50,7 @@ public sealed class ExploreRunsTests
             List<string> finals = [];
             var run = SmallScenarios.Writers(schedule, 3, finals);
             return finals is ["321"] ? throw new TimeoutException() : run with { Message = "Somebody wrote." };
-        });
+        }, countFailures: true);
 
         Assert.Equal((Verdict.No, false), (found.Verdict, found.IsComplete));
     }

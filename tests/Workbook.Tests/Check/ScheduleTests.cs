@@ -29,6 +29,8 @@ public sealed class ScheduleTests
     [InlineData("0")]
     [InlineData("0 0 2 1")]
     [InlineData("seed 7: 0 0 2 1")]
+    [InlineData("duplicates 1 early 2: 0 1")]
+    [InlineData("early 1 slack 0s: 0 1")]
     [InlineData("losses 1 crashes 2 of s1,s2 slack forever: 0 0 2 1")]
     [InlineData("seed 4127 faults 2,5-7 operations none until 2.3456789s messages s1>s2=1-3,5 s2>s1=1")]
     [InlineData("seed 4127 messages none")]

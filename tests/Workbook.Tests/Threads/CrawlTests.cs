@@ -56,7 +56,8 @@ public sealed class CrawlTests
         static Exploration Everything(ThreadRules rules) =>
             Explore.Everything(
                 schedule => ThreadScenarios.Crawl(schedule, Web.Diamond, rules, TimeSpan.Zero),
-                new Bounds { SkipEquivalent = true });
+                new Bounds { SkipEquivalent = true },
+                countFailures: true);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class ThreadGroupTests
     [Fact]
     public void Two_additions_have_six_orders_and_lose_one_in_four_of_them()
     {
-        var explored = Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 1, Open));
+        var explored = Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 1, Open), countFailures: true);
 
         Assert.True(explored.IsComplete);
         Assert.Equal((6, 4), (explored.Runs, explored.Violations.Count));
@@ -25,7 +25,9 @@ public sealed class ThreadGroupTests
     public void Orders_that_differ_in_two_reads_alone_are_one()
     {
         var explored = Explore.Everything(
-            schedule => ThreadScenarios.Add(schedule, 2, 1, Open), new Bounds { SkipEquivalent = true });
+            schedule => ThreadScenarios.Add(schedule, 2, 1, Open),
+            new Bounds { SkipEquivalent = true },
+            countFailures: true);
 
         Assert.True(explored.IsComplete);
         Assert.Equal((4, 2), (explored.Runs, explored.Violations.Count));
@@ -152,7 +154,8 @@ public sealed class ThreadGroupTests
     public void A_deadlock_says_who_waits_for_what_and_who_has_it()
     {
         var explored = Explore.Everything(
-            schedule => ThreadScenarios.TwoServers(schedule, ThreadRules.All with { CallWithoutLock = false }));
+            schedule => ThreadScenarios.TwoServers(schedule, ThreadRules.All with { CallWithoutLock = false }),
+            countFailures: true);
 
         Assert.True(explored.IsComplete);
         Assert.Equal(
@@ -173,7 +176,7 @@ public sealed class ThreadGroupTests
                 await lists.Send("/");
                 await lists.Receive();
             });
-        });
+        }, countFailures: true);
 
         Assert.True(explored.IsComplete);
         Assert.Equal(explored.Runs, explored.Violations.Count);

@@ -45,11 +45,13 @@ public sealed partial class SimulatedNetwork
     private int _plannedPartitionCount;
     private Func<HeldMessage, bool>? _shouldHold;
 
-    internal SimulatedNetwork(Simulation simulation, NetworkOptions options, MessageSet? allowedMessages)
+    internal SimulatedNetwork(Simulation simulation, NetworkOptions options, Schedule schedule)
     {
-        _allowedMessages = allowedMessages;
+        _allowedMessages = schedule.Messages;
         _simulation = simulation;
-        Random = simulation.Random.Fork("network");
+
+        // A schedule that chooses every step takes the place of all these draws.
+        Random = new Rng(schedule.UnwatchedSeed).Fork("network");
         Options = options;
     }
 
@@ -211,9 +213,10 @@ public sealed partial class SimulatedNetwork
         }
 
         // If the schedule chooses every step, messages take no time: they arrive when chosen.
-        if (_simulation.ChosenOrder is not null)
+        if (_simulation.ChosenOrder is { } order)
         {
             _simulation.Plan(_simulation.Now, delivery);
+            if (order.DecideDuplicate(DuplicationRate)) _simulation.Plan(_simulation.Now, delivery.Duplicate());
             return;
         }
 
@@ -234,7 +237,7 @@ public sealed partial class SimulatedNetwork
 
     private bool DecideLoss(Link link)
     {
-        if (_simulation.ChosenOrder is { } order) return order.DecideLoss();
+        if (_simulation.ChosenOrder is { } order) return order.DecideLoss(LossRate);
         return LossRate > 0 && link.FaultRandom.Chance(LossRate);
     }
 

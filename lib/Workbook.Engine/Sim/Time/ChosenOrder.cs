@@ -3,7 +3,14 @@ namespace Workbook.Sim;
 /// <summary>A point in a run at which several events could come next.</summary>
 /// <param name="Chosen">The option that was taken, counted from 0.</param>
 /// <param name="Alternatives">The later options that would lead to different runs.</param>
-internal readonly record struct Decision(int Chosen, IReadOnlyList<int> Alternatives);
+internal readonly record struct Decision(int Chosen, IReadOnlyList<int> Alternatives)
+{
+    /// <summary>The number of early timers before this point.</summary>
+    public int EarlyTimers { get; init; }
+
+    /// <summary>The last alternative, if it lets a timer come early; otherwise null.</summary>
+    public Overtaking? Overtaking { get; init; }
+}
 
 /// <summary>
 /// Implements <see cref="Schedule.Choices"/>: it makes and records every decision of the run.
@@ -24,8 +31,25 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     private List<SimEvent> _sleepSet = [];
     private int _crashCount;
     private int _lossCount;
+    private int _duplicateCount;
 
     public IReadOnlyList<Decision> Decisions => _decisions;
+
+    /// <summary>Null if the slack alone decides which events may come early.</summary>
+    public EarlyTimers? EarlyTimers { get; } =
+        rule.Bounds.EarlyTimers is { } limit ? new(limit, rule.Bounds.GivenSlack ?? TimeSpan.MaxValue) : null;
+
+    /// <summary>Whether an early timer was ever among the options.</summary>
+    public bool HadEarlyOption { get; private set; }
+
+    /// <summary>The latest time until which the script was ready to wait.</summary>
+    public Instant Horizon { get; private set; }
+
+    /// <summary>Whether the scenario's network might have lost a message.</summary>
+    public bool HadLossyNetwork { get; private set; }
+
+    /// <summary>Whether the scenario's network might have duplicated a message.</summary>
+    public bool HadDuplicatingNetwork { get; private set; }
 
     /// <summary>Set when the run was longer than its bound.</summary>
     public bool IsTruncated { get; private set; }
@@ -38,8 +62,9 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
 
     public override SimEvent? TakeNextEvent(EventQueue queue, Instant end)
     {
+        if (end > Horizon && EarlyTimers is not { IsSuspended: true }) Horizon = end;
         if (IsTruncated || IsRedundant) return null;
-        var readyEvents = ListReadyEvents(queue, end, _bounds.Slack);
+        var readyEvents = EarlyTimers?.ListDueEvents(queue, run.Now, end) ?? ListReadyEvents(queue, end, _bounds.Slack);
         if (readyEvents.Count == 0) return null;
         if (run.Events >= _bounds.Steps)
         {
@@ -47,26 +72,46 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
             return null;
         }
 
-        RemoveOvertakers(readyEvents);
+        var overtaking = EarlyTimers?.FindOvertaking();
+        RemoveOvertakers(PreferContinuation(readyEvents));
         AddCrashes(readyEvents);
-        var next = ChooseEvent(readyEvents);
-        if (next is null) return null;
+        if (ChooseOption(readyEvents, overtaking) is not { } chosen) return null;
+        if (chosen == readyEvents.Count)
+        {
+            EarlyTimers!.Hold(overtaking!);
+            return TakeNextEvent(queue, end);
+        }
 
         // Crashes and restarts are never in the queue.
+        var next = readyEvents[chosen];
         if (next is not CrashOrRestart) queue.Remove(next);
         if (next is CrashOrRestart { Node.IsUp: true }) _crashCount++;
+        EarlyTimers?.BeforeEvent(next);
         return next;
     }
 
-    /// <summary>Whether a message that is sent now gets lost.</summary>
-    public bool DecideLoss()
+    /// <summary>The choices so far. They name early timers only if one was an option.</summary>
+    public ChoiceRule ToRule()
     {
-        if (_lossCount >= _bounds.Losses) return false;
+        var isBoundUnused = EarlyTimers is not null && !HadEarlyOption;
+        var bounds = isBoundUnused ? _bounds with { EarlyTimers = null, GivenSlack = null } : _bounds;
+        return Schedule.Choices(_decisions.Select(decision => decision.Chosen), bounds).Choice!;
+    }
 
-        const int lossOption = 1;
-        var isLost = Decide(options: 2) == lossOption;
-        if (isLost) _lossCount++;
-        return isLost;
+    /// <summary>Whether a message that is sent now gets lost.</summary>
+    /// <param name="rate">The share of messages that the scenario's network loses now.</param>
+    public bool DecideLoss(double rate)
+    {
+        HadLossyNetwork |= rate > 0;
+        return DecideFault(ref _lossCount, _bounds.Losses);
+    }
+
+    /// <summary>Whether a message that is sent now arrives twice.</summary>
+    /// <param name="rate">The share of messages that the scenario's network duplicates now.</param>
+    public bool DecideDuplicate(double rate)
+    {
+        HadDuplicatingNetwork |= rate > 0;
+        return DecideFault(ref _duplicateCount, _bounds.Duplicates);
     }
 
     /// <summary>Picks one of the options. An exploration tries them all.</summary>
@@ -75,10 +120,26 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
         if (options <= 1) return 0;
 
         var chosen = GetScheduledChoice(options) ?? 0;
-        var laterOptions = Enumerable.Range(chosen + 1, options - chosen - 1);
-        _decisions.Add(new Decision(chosen, [.. laterOptions]));
+        AddDecision(chosen, Enumerable.Range(0, options), overtaking: null);
         return chosen;
     }
+
+    private bool DecideFault(ref int count, int limit)
+    {
+        if (count >= limit) return false;
+
+        const int faultOption = 1;
+        var isFault = Decide(options: 2) == faultOption;
+        if (isFault) count++;
+        return isFault;
+    }
+
+    private void AddDecision(int chosen, IEnumerable<int> options, Overtaking? overtaking) =>
+        _decisions.Add(new Decision(chosen, [.. options.Where(option => option > chosen)])
+        {
+            EarlyTimers = EarlyTimers?.Count ?? 0,
+            Overtaking = overtaking,
+        });
 
     /// <summary>
     /// Only a node's first timer may fire. On a link that keeps order, only the first message may
@@ -103,6 +164,9 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     {
         // A continuation belongs to the step before it, so no crash may come between them.
         if (_bounds.Crashes == 0 || readyEvents[0] is Continuation) return;
+
+        // A crash just before the hold gives the same run.
+        if (EarlyTimers is { IsHolding: true }) return;
         foreach (var node in run.Nodes)
         {
             if (_bounds.Crashing.Count > 0 && !_bounds.Crashing.Contains(node.Id)) continue;
@@ -119,21 +183,34 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
         }
     }
 
-    private SimEvent? ChooseEvent(List<SimEvent> readyEvents)
+    /// <summary>
+    /// The options are the ready events, and then the overtaking. Null means that the run is
+    /// redundant.
+    /// </summary>
+    private int? ChooseOption(List<SimEvent> readyEvents, Overtaking? overtaking)
     {
-        var options = Enumerable.Range(0, readyEvents.Count);
-        List<int> awakeOptions = [.. options.Where(index => !_sleepSet.Contains(readyEvents[index]))];
-        var isDecision = readyEvents.Count > 1;
-        var scheduledChoice = isDecision ? GetScheduledChoice(readyEvents.Count) : null;
+        var eventOptions = Enumerable.Range(0, readyEvents.Count);
+        List<int> awakeOptions = [.. eventOptions.Where(index => !_sleepSet.Contains(readyEvents[index]))];
+        var optionCount = readyEvents.Count;
+        if (overtaking is not null)
+        {
+            HadEarlyOption = true;
+            awakeOptions.Add(optionCount);
+            optionCount++;
+        }
+
+        var isDecision = optionCount > 1;
+        var scheduledChoice = isDecision ? GetScheduledChoice(optionCount) : null;
         IsRedundant = scheduledChoice is null && awakeOptions.Count == 0;
         if (IsRedundant) return null;
 
         var chosen = scheduledChoice ?? awakeOptions[0];
-        if (isDecision) _decisions.Add(new Decision(chosen, [.. awakeOptions.Where(index => index > chosen)]));
+        if (isDecision) AddDecision(chosen, awakeOptions, overtaking);
 
-        int[] triedOptions = [.. awakeOptions.Where(index => index < chosen)];
-        UpdateSleepSet(readyEvents, triedOptions, readyEvents[chosen]);
-        return readyEvents[chosen];
+        // Time passes in an overtaking, and every event depends on that.
+        if (chosen == readyEvents.Count) _sleepSet.Clear();
+        else UpdateSleepSet(readyEvents, [.. awakeOptions.Where(index => index < chosen)], readyEvents[chosen]);
+        return chosen;
     }
 
     /// <summary>

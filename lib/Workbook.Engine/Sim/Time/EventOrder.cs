@@ -11,8 +11,7 @@ internal abstract class EventOrder
     public abstract SimEvent? TakeNextEvent(EventQueue queue, Instant end);
 
     /// <summary>
-    /// The events that may happen next, ordered by time: those due within the slack of the first. A
-    /// continuation belongs to the step before it, so it is returned alone.
+    /// The events that may happen next, ordered by time: those due within the slack of the first.
     /// </summary>
     protected List<SimEvent> ListReadyEvents(EventQueue queue, Instant end, TimeSpan slack)
     {
@@ -20,12 +19,17 @@ internal abstract class EventOrder
         if (queue.Peek() is not { } first || first.Due > end) return _readyEvents;
         var latest = first.Due + slack;
         queue.CollectDueEvents(latest < end ? latest : end, _readyEvents);
+        return PreferContinuation(_readyEvents);
+    }
 
-        var continuation = _readyEvents.Find(simEvent => simEvent is Continuation);
-        if (continuation is null) return _readyEvents;
-        _readyEvents.Clear();
-        _readyEvents.Add(continuation);
-        return _readyEvents;
+    /// <summary>A continuation belongs to the step before it, so it goes next, alone.</summary>
+    protected static List<SimEvent> PreferContinuation(List<SimEvent> readyEvents)
+    {
+        var continuation = readyEvents.Find(simEvent => simEvent is Continuation);
+        if (continuation is null) return readyEvents;
+        readyEvents.Clear();
+        readyEvents.Add(continuation);
+        return readyEvents;
     }
 }
 

@@ -19,6 +19,9 @@ internal abstract class SimEvent
     /// <summary>The node whose clock times the event; null for true time.</summary>
     public virtual Node? TimedBy => null;
 
+    /// <summary>Whether an early timer may overtake it.</summary>
+    public virtual bool CanBeLate => false;
+
     public bool IsPlanned => IsQueued && !IsCanceled;
 
     /// <summary>Whether it has an entry in the queue, even if it is canceled.</summary>

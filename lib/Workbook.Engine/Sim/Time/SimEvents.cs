@@ -24,6 +24,8 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
 
     public override Lane Lane => link.Lane;
 
+    public override bool CanBeLate => From != To;
+
     /// <summary>A Byzantine node may replace the message while it is being sent.</summary>
     public Message Message { get; set; } = message;
 

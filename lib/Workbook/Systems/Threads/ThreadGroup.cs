@@ -293,11 +293,14 @@ public sealed class ThreadGroup
             if (thread.NextStep is not { } step) continue;
             var isReady = step.IsReady;
             if (isReady && !step.IsScheduled)
-                _scheduler.Schedule(thread.Name, step, step.SleepTime, StepTime.Draw(thread.Random));
+                _scheduler.Schedule(thread.Name, step, step.SleepTime, DrawJitter(thread));
             else if (!isReady && step.IsScheduled)
                 _scheduler.Cancel(step);
         }
     }
+
+    private TimeSpan DrawJitter(GroupThread thread) =>
+        _scheduler.UsesJitter ? StepTime.Draw(thread.Random) : TimeSpan.Zero;
 
     private Task<T> AnnounceStep<T>(ThreadStep<T> step)
     {

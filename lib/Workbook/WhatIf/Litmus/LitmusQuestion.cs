@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Litmus;
 
@@ -32,6 +33,17 @@ public sealed record LitmusQuestion(LitmusSystem System, LitmusTest Test)
         var failures = Failures ? "with failures" : "no failures";
         var clocks = WrongClocks ? ", with wrong clocks" : "";
         return $"{System}{rules}, {failures}{clocks}";
+    }
+
+    /// <summary>A sentence on the runs that a model's verdicts are about.</summary>
+    internal string DescribeScope()
+    {
+        List<FaultEffect> faults = [FaultEffect.Delay];
+        if (Failures) faults.AddRange(FaultEffect.Crash, FaultEffect.Cut);
+        if (WrongClocks) faults.Add(FaultEffect.WrongClock);
+        return Omissions.AllBut(faults)
+            .And($"links slower than {Words.Time(System.MaxLinkDelay)}")
+            .Qualify("“Forbidden” and “complete” apply to runs like these");
     }
 
     /// <summary>A record of rules in which only the rules of this question are off.</summary>

@@ -89,7 +89,8 @@ public sealed class LitmusTable : IDisplay
     /// <param name="Anomaly">The outcome that the test looks for.</param>
     private sealed record Cell(OutcomeList List, LitmusOutcome Anomaly)
     {
-        public IEnumerable<string> Notes => List.Question.System.ListNotes(List.Question);
+        public IEnumerable<string> Notes =>
+            List.Question.System.ListNotes(List.Question).Prepend(List.Question.DescribeScope());
 
         /// <summary>Searches for the allowed outcome that is nearest to the anomaly.</summary>
         public static Cell Of(LitmusQuestion question, string anomaly, int runs)

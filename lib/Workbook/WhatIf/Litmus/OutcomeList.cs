@@ -69,8 +69,10 @@ public sealed class OutcomeList : IDisplay
     /// </summary>
     public bool IsSettled => IsComplete || (_outcomes.TrueForAll(outcome => outcome.IsFound) && !MayGrow);
 
-    /// <summary>One or two sentences that say how much is known.</summary>
-    public string Summary
+    /// <summary>A few sentences that say how much is known, and what the runs leave out.</summary>
+    public string Summary => Question.RulesOff is [] ? $"{Progress} {Question.DescribeScope()}" : Progress;
+
+    private string Progress
     {
         get
         {

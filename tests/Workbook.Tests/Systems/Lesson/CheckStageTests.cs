@@ -85,8 +85,8 @@ public sealed class CheckStageTests
         Assert.DoesNotContain("disk", Check(Losses with { Kinds = FaultKinds.SlowDisks }).Play().ToString());
 
     [Theory]
-    [InlineData(false, "The runs tried crashes without a restart.")]
-    [InlineData(true, "The runs tried crashes (up to 1.3 s).")]
+    [InlineData(false, "The runs tried crashes without a restart")]
+    [InlineData(true, "The runs tried crashes (up to 1.3 s)")]
     public void A_crash_has_a_length_only_if_a_restart_is_planned(bool isRestartPlanned, string reach)
     {
         var check = Explore.Runs(1, run =>
@@ -104,7 +104,7 @@ public sealed class CheckStageTests
     [Fact]
     public void A_pass_names_the_faults_that_happened_and_how_long_they_really_lasted()
     {
-        const string reach = "The runs tried crashes (up to 30 ms) and cut links (up to 50 ms).";
+        const string reach = "The runs tried crashes (up to 30 ms) and cut links (up to 50 ms), without ";
         var check = Explore.Runs(2, run =>
         {
             run.Add("s1", () => new Keeper());
@@ -115,7 +115,7 @@ public sealed class CheckStageTests
             run.Heal().RunFor(100.Milliseconds());
         });
 
-        Assert.Equal($"Nothing went wrong in 2 runs.\n{reach}", check.Play().ToString());
+        Assert.StartsWith($"Nothing went wrong in 2 runs.\n{reach}", check.Play().ToString());
         Assert.Contains(reach.Replace("0 ms", "0&#160;ms"), check.Play().ToMimeBundle().Html);
         Assert.Contains("survived", Record(check, "").Ending.Headline);
         Assert.DoesNotContain("survived", Record(Check(Losses), "").Ending.Headline);

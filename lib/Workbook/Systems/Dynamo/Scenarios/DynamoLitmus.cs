@@ -37,6 +37,9 @@ internal sealed class DynamoLitmus : LitmusSystem
         if (question.Failures)
             yield return "A client repeats a put until it gets an answer. That can store the put as two siblings, "
                 + "which the list shows as one.";
+        else
+            yield return "No node times out here. A slower link looks like a failure, and then a get can miss a "
+                + "finished put: ask with failures to see that.";
     }
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)

@@ -25,7 +25,8 @@ public static class TwoGenerals
     public static bool AttackIfAllArrived(Knowledge general) => general.Received == general.Expected;
 
     /// <summary>
-    /// Plays the run in which nothing is lost, and each run that loses one messenger.
+    /// Plays the run in which nothing is lost, and each run that loses one messenger. A messenger
+    /// who arrives after dawn is as good as lost, so none is late.
     /// </summary>
     /// <param name="messengers">The length of the exchange, from 1 to 100.</param>
     /// <param name="attacks">
@@ -38,7 +39,8 @@ public static class TwoGenerals
         var ruleArgument = attacks is null ? "" : ", attacks";
         return Check.Explore.Everything(
             schedule => Play(schedule, messengers, attacks),
-            new Bounds { Losses = 1 },
+            new Bounds { Losses = 1, EarlyTimers = 0 },
+            countFailures: true,
             expression: $"schedule => TwoGenerals.Play(schedule, {messengers}{ruleArgument})");
     }
 

@@ -62,8 +62,17 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
         ValidateAttempts(attempts);
 
         NodeId[] proposers = [.. Enumerable.Range(1, attempts.Count).Select(number => (NodeId)$"p{number}")];
-        var bounds = new Bounds { Independent = [.. Acceptors, .. proposers], Steps = MaxEvents };
-        var exploration = Explore.Everything(schedule => Play(schedule, proposers, attempts), bounds, MaxOrders);
+
+        // A proposer has one attempt, so an early timeout would rightly leave it without a value.
+        var bounds = new Bounds
+        {
+            Independent = [.. Acceptors, .. proposers],
+            Steps = MaxEvents,
+            EarlyTimers = 0,
+            Seeds = 1,
+        };
+        var exploration = Explore.Everything(
+            schedule => Play(schedule, proposers, attempts), bounds, MaxOrders, countFailures: true);
         return new(exploration, attempts.Count);
     }
 
@@ -154,21 +163,21 @@ public sealed class CustomPaxos(Func<Process> acceptor, Func<long, string, Actio
 [TypeFormatterSource]
 public sealed record CustomPaxosVerdict(Exploration Exploration, int Proposers) : IDisplay
 {
-    private string Summary => (Exploration.Verdict, Exploration.IsComplete) switch
+    private string Summary => (Exploration.Verdict, Exploration.IsCutOff) switch
     {
         (Verdict.No, _) => $"✗ Something goes wrong in {Words.Number(Exploration.Violations.Count)} of {OrdersText}. "
             + "This is the shortest of them.",
-        (Verdict.Yes, true) => $"✓ Nothing goes wrong in {OrdersText}.\nBounds: 3 acceptors, "
-            + $"{Words.Count(Proposers, "proposer")} with one attempt each, the losses that you gave, "
-            + "and no crash or duplicate.",
-        (Verdict.Yes, false) => $"? Nothing goes wrong in {OrdersText}, but there are more, or some never end. "
+        (Verdict.Yes, false) => $"✓ Nothing goes wrong in {OrdersText}.\n{BoundsText}",
+        (Verdict.Yes, true) => $"? Nothing goes wrong in {OrdersText}: there are more, or some never end. "
             + "Let fewer messages arrive.",
         _ => Exploration.ToString(),
     };
 
-    private string OrdersText => Exploration.IsComplete
-        ? $"the {Words.Count(Exploration.Runs, "possible order")}"
-        : Words.Count(Exploration.Runs, "order");
+    private string OrdersText => Exploration.DescribeRuns();
+
+    private string BoundsText => Exploration.Omissions.Except(FaultEffect.Loss).Qualify(
+        $"Bounds: 3 acceptors, {Words.Count(Proposers, "proposer")} with one attempt each, "
+        + "and the losses that you gave");
 
     /// <summary>The verdict, and the story of the shortest order that goes wrong.</summary>
     public MimeBundle ToMimeBundle()

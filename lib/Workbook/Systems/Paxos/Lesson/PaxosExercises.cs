@@ -142,7 +142,7 @@ public static class PaxosExercises
         paxos.TryEveryOrder(RivalAttempts).Exploration switch
         {
             { Counterexample: { } run } => ExerciseResult.NotYet($"{preamble} {run.Message}"),
-            { Verdict: Verdict.Yes, IsComplete: true } => null,
+            { Verdict: Verdict.Yes, IsCutOff: false } => null,
             _ => ExerciseResult.NotYet(
                 "Some runs can't be followed to their end. Send one answer per message, and no more."),
         };
