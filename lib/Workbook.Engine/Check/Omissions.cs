@@ -77,6 +77,8 @@ internal sealed class Omissions
             .Limit(FaultEffect.Crash, bounds.Crashes, "crash", "crashes")
             .Limit(FaultEffect.Loss, bounds.Losses, "lost message")
             .Limit(FaultEffect.Duplicate, bounds.Duplicates, "duplicate");
+        var hasOwnCrashes = _omissions.Length > 0 && !_omissions.Contains(new(FaultEffect.Crash, "crashes"));
+        if (bounds.Crashes == 0 && hasOwnCrashes) omissions = omissions.And("crashes beyond the scenario's own");
         if (bounds is { Crashes: > 0, Crashing: [_, ..] nodes })
             omissions = omissions.And($"crashes of nodes other than {Words.List(nodes.Select(node => node.Name))}");
 

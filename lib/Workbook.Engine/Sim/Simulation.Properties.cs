@@ -170,7 +170,8 @@ public sealed partial class Simulation
     {
         if (Failure is not null) return;
         if (violation.Kind == PropertyKind.Liveness) violation = FindDamage() ?? AddObstacles(violation);
-        Failure = new SimulationException(Seed, deadline ?? Now, node: default, violation.ToString(), inner: null)
+        var seed = _schedule.UnwatchedSeed;
+        Failure = new SimulationException(seed, deadline ?? Now, node: default, violation.ToString(), inner: null)
         {
             Run = this,
             Violation = violation,

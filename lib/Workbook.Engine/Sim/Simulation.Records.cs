@@ -145,7 +145,7 @@ public sealed partial class Simulation
     }
 
     internal void Fail(NodeId node, Exception exception) =>
-        Failure ??= new SimulationException(Seed, Now, node, exception.Message, exception) { Run = this };
+        Failure ??= new(_schedule.UnwatchedSeed, Now, node, exception.Message, exception) { Run = this };
 
     private void FireWatches(in TraceRecord record)
     {

@@ -69,7 +69,7 @@ public sealed class SearchScopeTests
 
         ScenarioRun Play(Schedule schedule) => ScenarioRun.Play(schedule, run =>
         {
-            if (isPlanned) run.Plan(new LossFault(TimeSpan.Zero, 1.Seconds(), 0.3)).RunFor(1.Milliseconds());
+            if (isPlanned) run.Plan([new LossFault(TimeSpan.Zero, 1.Seconds(), 0.3)]).RunFor(1.Milliseconds());
             else run.Network.Options = new() { Loss = 0.3 };
             PatientBank.Script(run);
             run.Judge("both messages arrive", run.Network.Delivered < 2 ? "One is lost." : null);
@@ -86,7 +86,7 @@ public sealed class SearchScopeTests
 
         ScenarioRun Play(Schedule schedule) => ScenarioRun.Play(schedule, run =>
         {
-            if (isPlanned) run.Plan(new DuplicationFault(TimeSpan.Zero, 1.Seconds(), 0.3)).RunFor(1.Milliseconds());
+            if (isPlanned) run.Plan([new DuplicationFault(TimeSpan.Zero, 1.Seconds(), 0.3)]).RunFor(1.Milliseconds());
             else run.Network.Options = new() { Duplication = 0.3 };
             PatientBank.Script(run);
         });
