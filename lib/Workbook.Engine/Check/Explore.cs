@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Text.RegularExpressions;
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Check;
@@ -95,7 +96,7 @@ public static partial class Explore
 
         var stopwatch = Stopwatch.StartNew();
         var search = new OrderSearch(PlayOrder, bounds ?? new Bounds(), runs, countFailures);
-        using var progress = LongWork.ShowProgress(() => $"{search.PlayedCount:N0} orders tried");
+        using var progress = LongWork.ShowProgress(() => $"{Words.Count(search.PlayedCount, "order")} tried");
         search.Run();
 
         var exploration = search.AddScope(search.Tally.ToExploration(stopwatch.Elapsed, PlayOrder));

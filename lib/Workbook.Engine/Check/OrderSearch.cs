@@ -52,6 +52,7 @@ internal sealed class OrderSearch(
     private bool _usesSeed;
     private bool _skipsLastEarlyTimer;
     private int _truncatedRuns;
+    private int _playedCount;
 
     /// <summary>The bounds of every run, which give its choices their numbers.</summary>
     public Bounds Bounds { get; } =
@@ -60,7 +61,7 @@ internal sealed class OrderSearch(
     public Tally Tally { get; } = new();
 
     /// <summary>The runs so far, including those that other runs cover.</summary>
-    public int PlayedCount { get; private set; }
+    public int PlayedCount => _playedCount;
 
     private bool HasStoppedAtFailure => !countsFailures && Tally.HasViolation;
 
@@ -72,7 +73,6 @@ internal sealed class OrderSearch(
         for (var batch = TakeBatch(); batch.Count > 0; batch = TakeBatch())
         {
             var runs = Tally.Failures.PlayAll(batch.Count, index => PlayOrder(batch[index]));
-            PlayedCount += batch.Count;
             foreach (var run in runs)
             {
                 if (HasStoppedAtFailure) _hasDroppedPrefixes = true;
@@ -141,6 +141,7 @@ internal sealed class OrderSearch(
 
     private OrderRun PlayOrder(OrderPrefix prefix)
     {
+        Interlocked.Increment(ref _playedCount);
         var schedule = Schedule.Choices(prefix.Choices, Bounds, prefix.Seed) with { Trace = TraceLimit.Off };
         var usesSeed = false;
         ChosenOrder? order = null;
