@@ -15,7 +15,7 @@ public sealed class SearchScopeTests
     {
         ["a process's Random"] = run => Gamble(run, me => me.Random.Next(6)),
         ["the run's Random"] = run => Gamble(run, _ => run.Random.Next(6)),
-        ["a fork of it"] = run => Gamble(run, _ => run.Random.Fork("die").Fork(1).Next(6)),
+        ["a fork of it"] = run => Gamble(run, _ => 5 - run.Random.Fork("die").Fork(1).Next(6)),
         ["a stream from the seed"] = run => Gamble(run, _ => new Rng(run.Seed).Next(6)),
         ["the seed itself"] = run => Gamble(run, _ => (int)(run.Schedule.Seed % 6)),
     };
