@@ -20,7 +20,7 @@ internal sealed record Deposits
     /// <summary>The time that a customer waits between a timeout and the next attempt.</summary>
     public TimeSpan Backoff { get; init; }
 
-    /// <summary>The period of an unrelated timer at each node; null for none.</summary>
+    /// <summary>The period of an unrelated timer at each customer; null for none.</summary>
     public TimeSpan? Tick { get; init; }
 
     /// <summary>Lets time pass. The function says whether all customers have an answer.</summary>
@@ -33,7 +33,7 @@ internal sealed record Deposits
         var total = 0;
         var answers = 0;
         var payers = new HashSet<NodeId>();
-        run.Add("bank", () => new Script(TickForever, (_, _, from) =>
+        run.Add("bank", () => new Script(_ => Task.CompletedTask, (_, _, from) =>
         {
             if (payers.Add(from.Node) || !IsCorrect) total++;
             from.Reply(new Pong(0));
