@@ -33,6 +33,8 @@ public sealed class LoadComparison : IDisplay
             yield return ($"{kind}: 99 % within", Words.RoundTime(p99));
         }
 
+        if (report.Count > 0) yield return ("slowest request", Words.RoundTime(report.Slowest));
+        yield return ("longest time without an answer", Words.RoundTime(report.LongestSilence));
         if (report.Costs is not { } costs) yield break;
         yield return ("messages per request", Words.Number(Math.Round(costs.MessagesPerRequest, 1)));
         yield return ("retries", Words.Number(costs.Retries));
