@@ -83,7 +83,9 @@ public sealed record Recording(
         var reason = DescribeStaleRead(result.Cycle) + result.Reason;
 
         // The model tells which reads saw a write. Only a yes needs that evidence.
-        var evidence = TrialEvidence.Of(this, result.Verdict == Verdict.Yes ? result.Model : null);
+        var usedModel = result.Verdict == Verdict.Yes ? result.Model : null;
+        var loss = usedModel is null ? null : DataLoss.OfCalls(History, usedModel);
+        var evidence = TrialEvidence.Of(this, usedModel, loss);
         return new(this, evidence, "linearizable", result.Verdict, reason)
         {
             Linearizability = result,
@@ -95,23 +97,35 @@ public sealed record Recording(
     /// <param name="limits">The limits of the search; 30 seconds if not given.</param>
     public TrialVerdict JudgeSerializable(bool strictly = false, SearchLimits? limits = null)
     {
-        var result = strictly ? Transactions.IsStrictlySerializable(limits) : Transactions.IsSerializable(limits);
+        var result = Check(Transactions);
         var property = strictly ? "strictly serializable" : "serializable";
-        return new(this, TrialEvidence.OfTransactions(this), property, result.Verdict, result.Reason)
+        var loss = result.Verdict == Verdict.Yes
+            ? DataLoss.OfTransactions(Transactions, strictly, history => Check(history).Verdict == Verdict.No)
+            : null;
+        return new(this, TrialEvidence.OfTransactions(this, loss), property, result.Verdict, result.Reason)
         {
             Serializability = result,
         };
+
+        Serializability Check(TransactionHistory history) =>
+            strictly ? history.IsStrictlySerializable(limits) : history.IsSerializable(limits);
     }
 
     /// <summary>Judges if the reads and writes are causally consistent.</summary>
     /// <exception cref="InvalidOperationException">The history has other operations.</exception>
     public TrialVerdict JudgeCausal()
     {
-        var result = new CausalHistory(ToCausalOperations()).IsCausal();
-        return new(this, TrialEvidence.Of(this, model: null), "causally consistent", result.Verdict, result.Reason)
+        var result = Check(History);
+        var loss = result.Verdict == Verdict.Yes
+            ? DataLoss.OfCausalCalls(History, history => Check(history).Verdict == Verdict.No)
+            : null;
+        var evidence = TrialEvidence.Of(this, model: null, loss);
+        return new(this, evidence, "causally consistent", result.Verdict, result.Reason)
         {
             Causality = result,
         };
+
+        static Causality Check(History history) => new CausalHistory(ToCausalOperations(history)).IsCausal();
     }
 
     /// <summary><c>120 calls, 0 transactions and 2 faults, recorded on 2026-12-25</c>.</summary>
@@ -145,9 +159,9 @@ public sealed record Recording(
     /// A write without an answer may happen at any later time or never. So it gets a session of its
     /// own: its client's later reads need not see it.
     /// </summary>
-    private IEnumerable<CausalOperation> ToCausalOperations()
+    private static IEnumerable<CausalOperation> ToCausalOperations(History history)
     {
-        foreach (var (number, call) in History.Operations.OrderBy(call => call.Invoked).Index())
+        foreach (var (number, call) in history.Operations.OrderBy(call => call.Invoked).Index())
         {
             var isWrite = FunctionNames.IsWrite(call.Function);
             if (!isWrite && !FunctionNames.IsRead(call.Function))

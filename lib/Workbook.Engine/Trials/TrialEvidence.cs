@@ -17,6 +17,11 @@ public sealed record FaultEvidence(RecordedFault Fault, int Calls, int Answers, 
     internal bool SeesWrite { get; init; }
 
     /// <summary>
+    /// For a crash whose loss of data no read would have shown, the way to change that; else null.
+    /// </summary>
+    internal string? AdviceOnLoss { get; init; }
+
+    /// <summary>
     /// The reason why this fault tested nothing; null if it did. A crash needs no calls while it
     /// lasts: the only server cannot answer then, and lost data shows after the restart.
     /// </summary>
@@ -32,6 +37,7 @@ public sealed record FaultEvidence(RecordedFault Fault, int Calls, int Answers, 
         { FollowsWrite: false, Fault.What: RecordedFault.Down } =>
             $"No write was acknowledged before or while {Fault}, so there was nothing to lose. Wait for answers before the crash.",
         { SeesWrite: false } => $"No read saw a write while {Fault}, or afterwards. Read the keys that were written.",
+        { AdviceOnLoss: { } advice } => $"No read could have shown that data was lost when {Fault}. {advice}",
         _ => null,
     };
 
@@ -84,17 +90,18 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
     /// <param name="model">
     /// The model; without one, every read that finds a value sees a write.
     /// </param>
-    internal static TrialEvidence Of(Recording recording, Model? model)
+    /// <param name="loss">Judges the crashes; null unless the checker has said yes.</param>
+    internal static TrialEvidence Of(Recording recording, Model? model, DataLoss? loss)
     {
         var calls = recording.History.Operations.Select(call => SummarizeCall(call, model));
-        return Of([.. calls], recording);
+        return Of([.. calls], recording, loss);
     }
 
-    internal static TrialEvidence OfTransactions(Recording recording)
+    internal static TrialEvidence OfTransactions(Recording recording, DataLoss? loss)
     {
         var history = recording.Transactions;
         var calls = history.Transactions.Select(transaction => SummarizeTransaction(transaction, history));
-        return Of([.. calls], recording);
+        return Of([.. calls], recording, loss);
     }
 
     private static CallSummary SummarizeCall(Operation call, Model? model) => new(
@@ -127,7 +134,7 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
             read.Elements is { } list ? list.Count > 0 : read.Value != history.InitialValueOf(read.Key);
     }
 
-    private static TrialEvidence Of(List<CallSummary> calls, Recording recording)
+    private static TrialEvidence Of(List<CallSummary> calls, Recording recording, DataLoss? loss)
     {
         var answeredCalls = calls.FindAll(call => call.IsAnswered);
         var reads = answeredCalls.FindAll(call => call.IsRead);
@@ -159,8 +166,20 @@ public sealed record TrialEvidence(int Calls, int Answers, int Reads, IReadOnlyL
             {
                 FollowsWrite = firstWriteTime <= to,
                 SeesWrite = lastReadOfWrite?.From >= from,
+                AdviceOnLoss = loss is not null && HidesLoss(fault, loss) ? loss.Advice : null,
             };
         }
+    }
+
+    /// <summary>
+    /// A node may lose data when it crashes, and it may come back without what was written while it
+    /// was down. A crash is tested if either would have shown.
+    /// </summary>
+    private static bool HidesLoss(RecordedFault fault, DataLoss loss)
+    {
+        if (fault.What != RecordedFault.Down) return false;
+        if (fault.To is { } restart && loss.WouldShowAt(restart.Ticks)) return false;
+        return !loss.WouldShowAt(fault.From.Ticks);
     }
 
     /// <summary>The number of times that are at most the limit, found by binary search.</summary>

@@ -26,12 +26,16 @@ public abstract class ShopTests
             }
         });
         await trial.RunFor(answers: 50);
+        await trial.Client(client => client.Write("w", value => client.Http("shop").PutAsync($"w/{value}", null)));
         for (var crash = 0; crash < 5; crash++)
         {
             trial.Crash("shop").Restart("shop");
             await trial.RunFor(answers: 50);
         }
 
+        // Nobody has overwritten w, so this read would show if a crash had lost it.
+        await trial.Client(client =>
+            client.Read("w", async () => NullIfEmpty(await client.Http("shop").GetStringAsync("w"))));
         trial.JudgeLinearizable().AssertYes();
     }
 
