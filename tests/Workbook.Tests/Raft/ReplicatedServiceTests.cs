@@ -87,6 +87,23 @@ public sealed class ReplicatedServiceTests
     }
 
     [Fact]
+    public void One_entry_is_not_confirmed_to_two_clients_that_sent_equal_commands()
+    {
+        var cluster = Adders(options: new RaftOptions { Rules = RaftRules.Paper with { NoOpAtTermStart = false } });
+        cluster.Run.Add("c2", () => new Client());
+        var old = cluster.Leader!.Self;
+        cluster.Partition(old, "c1");
+        Ask(cluster, old, 3);
+        cluster.RunFor(1.Seconds());
+        cluster.Run.Process<Client>("c2").Ask(cluster.Leader!.Self, new Add(3), _answers);
+
+        cluster.RunFor(100.Milliseconds()).Heal().RunFor(200.Milliseconds());
+
+        Assert.Equal(3, AdderOf(cluster, old).Total);
+        Assert.Equal([3, -1], _answers);
+    }
+
+    [Fact]
     public void A_service_restores_its_state_from_a_snapshot()
     {
         var cluster = Adders(maxRaftState: 200);

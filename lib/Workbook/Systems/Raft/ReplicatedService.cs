@@ -111,6 +111,12 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     /// </summary>
     protected abstract Message NotLeader();
 
+    /// <summary>
+    /// Whether the command carries its client's name and its request's number. An equal command
+    /// from another leader is then a retry, and its result answers a client that waits here.
+    /// </summary>
+    protected virtual bool NamesItsRequest(TCommand command) => false;
+
     /// <summary>A short label for a command, for pictures of the log.</summary>
     protected virtual string Label(TCommand command) => RecordText.Of(command);
 
@@ -151,7 +157,7 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
         _lastReply = Apply(index, ParseCommand(command));
         if (_clientsByIndex.Remove(index, out var client))
         {
-            var getsResult = client.Line == command || !ChecksEntry;
+            var getsResult = !ChecksEntry || IsEntryOf(client, index, command);
             if (!getsResult) DisplacedClients++;
             client.From.Reply(getsResult ? _lastReply : NotLeader());
         }
@@ -172,6 +178,18 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
 
     /// <inheritdoc/>
     protected internal sealed override string Label(string command) => Label(ParseCommand(command));
+
+    /// <summary>
+    /// Two clients may send equal commands, so the text alone proves nothing. But an index and a
+    /// term identify an entry (§5.3). A reader's Raft tells only its current term, which proves the
+    /// entry's term as long as it has not changed.
+    /// </summary>
+    private bool IsEntryOf(WaitingClient client, long index, string command)
+    {
+        if (client.Line != command) return false;
+        var term = Raft is RaftServer raft ? raft.Log.TermAt(index) : Raft.GetState().Term;
+        return term == client.Term || NamesItsRequest(ParseCommand(command));
+    }
 
     private static string SerializeCommand(TCommand command)
     {
