@@ -16,6 +16,9 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
 
     private static readonly TimeSpan RetryAfter = 100.Milliseconds();
 
+    /// <summary>The mover asks this often whether an unanswered order is still needed.</summary>
+    private static readonly TimeSpan CheckInterval = 1.Seconds();
+
     private readonly DrivenRules _rules = rules ?? DrivenRules.All;
     private bool _isChanging;
 
@@ -103,10 +106,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
         return RecordOutcome(await TryMoveShards(current, next));
     }
 
-    /// <summary>
-    /// Repeats each order until it is answered. Gives up if an order is stale, because another
-    /// mover has then taken over.
-    /// </summary>
+    /// <summary>Sends the orders for each shard, unless another mover takes over.</summary>
     private async Task<bool> TryMoveShards(Configuration current, Configuration next)
     {
         for (var shard = 0; shard < Configuration.ShardCount; shard++)
@@ -115,14 +115,14 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
             var oldServers = current.ServersOf(current.Shards[shard]);
             var newServers = next.ServersOf(next.Shards[shard]);
 
-            var freezeReply = await SendOrder(oldServers, new FreezeShard(shard, next.Num));
+            var freezeReply = await SendOrder(oldServers, new FreezeShard(shard, next.Num), next.Num);
             if (freezeReply is not ShardContents contents) return false;
 
-            var installReply = await SendOrder(newServers, new InstallShard(shard, next.Num, contents));
-            if (installReply is Stale) return false;
+            var installReply = await SendOrder(newServers, new InstallShard(shard, next.Num, contents), next.Num);
+            if (installReply is null or Stale) return false;
 
-            var deleteReply = await SendOrder(oldServers, new DeleteShard(shard, next.Num));
-            if (deleteReply is Stale) return false;
+            var deleteReply = await SendOrder(oldServers, new DeleteShard(shard, next.Num), next.Num);
+            if (deleteReply is null or Stale) return false;
         }
 
         // If this fails, another mover has already posted it.
@@ -130,17 +130,30 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
         return true;
     }
 
-    private async Task<Message> SendOrder(IReadOnlyList<NodeId> servers, ShardEntry order)
+    /// <summary>
+    /// Repeats an order until it is answered. Returns null if another mover has finished the change
+    /// meanwhile: a group that has left may then be switched off, and would never answer.
+    /// </summary>
+    private async Task<Message?> SendOrder(IReadOnlyList<NodeId> servers, ShardEntry order, long num)
     {
         // A KeyValueReply says that the server is not the leader.
         var call = new AttemptGroup(answer => answer is not KeyValueReply);
+        var nextCheck = Now + CheckInterval;
         for (var attempt = 0; ; attempt++)
         {
             var reply = await Call<Message>(servers[attempt % servers.Count], order, RetryAfter, call);
             if (reply is KeyValueReply) await Sleep(RetryAfter / 10);
             else if (reply is not null) return reply;
+
+            if (Now < nextCheck) continue;
+            if (await IsFinished(num)) return null;
+            nextCheck = Now + CheckInterval;
         }
     }
+
+    /// <summary>Asks only once, so that a store that is down does not hold up the orders.</summary>
+    private async Task<bool> IsFinished(long num) =>
+        await Call<Configuration>(store, new Query(), RetryAfter) is { } current && current.Num >= num;
 
     private async Task<Configuration> ReadConfiguration(string key)
     {
