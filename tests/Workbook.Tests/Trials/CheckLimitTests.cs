@@ -37,7 +37,7 @@ public sealed class CheckLimitTests
             .Select(time => $"fault {time + 5}-{time + 10} r1 down\ncall c1 {time}-{time + 5} ok read x = 1\n");
         var recording = Recording.Parse("recorded 2026-01-31\n" + string.Concat(lines));
 
-        var faults = TrialEvidence.Of(recording, model: null).Faults;
+        var faults = TrialEvidence.Of(recording, model: null, loss: null).Faults;
 
         // One call ends just as a fault begins, and the next one begins just as it ends.
         var expected = Enumerable.Range(1, count).Select(number => (number < count ? 2 : 1, 1, count - number));

@@ -11,7 +11,7 @@ public sealed class DataLossTests
     [Theory]
     [InlineData("write a 1; read a = 1", "write b 2; read b = 2", "read a = 1")]
     [InlineData("write a 1", "write a 2; read a = 2", "read a = 1")]
-    [InlineData("write a 1", "write a 1; read a = 1", "cas a 1 2 = true")]
+    [InlineData("write a 1", "write a 1; read a = 1", "cas a 2 1 = true")]
     [InlineData("append a x", "put a y; get a = y", "append a y; get a = xy")]
     [InlineData("add s 1", "add s 2; contains s 2 = true", "add s 2; read s = \"[1 2]\"")]
     [InlineData("enqueue q 1; dequeue q = 1", "enqueue q 2; dequeue q = 2", null)]
