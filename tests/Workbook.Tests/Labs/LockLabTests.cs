@@ -37,6 +37,8 @@ public sealed class LockLabTests
         "c1 reads door, and gets “c1”, version 3.")]
     [InlineData(nameof(LockMutant.ReleasesAgainAfterMaybe), "TestMaybeReleased", "Two clients hold the lock",
         "c1 puts “” into door, which now has version 4.")]
+    [InlineData(nameof(LockMutant.WaitsUntilFreeAfterMaybe), "TestMaybeReleased", "Release never returns",
+        "c1 reads door, and gets “c2”, version 3.")]
     public void The_headline_says_what_happened_and_the_picture_shows_why(
         string name, string test, string headline, string cause)
     {

@@ -47,6 +47,8 @@ public sealed class ScriptedTests
         (Mutant.InstalledSnapshotIsNotKept, "TestSnapshotRelay"),
         (Mutant.MatchesLatestSnapshot, "TestSnapshotLateReply"),
         (Mutant.SnapshotMatchesWholeLog, "TestSnapshotLateReply"),
+        (Mutant.MatchesPastSnapshot, "TestSnapshotLateReply"),
+        (Mutant.MatchesPastSnapshotCountsRarely, "TestSnapshotRelay"),
         (Mutant.IgnoresHeartbeatReplies, "TestFailAgree"),
         (Mutant.HeartbeatsHaveNoEntries, "TestFailAgree"),
         (Mutant.HeartbeatsHaveNoCommit, "TestFailAgree"),

@@ -10,6 +10,7 @@ public sealed class StudentTests
     public static TheoryData<string, int, string, string> WarnedOf => new()
     {
         { nameof(Mutant.OneTemporaryNamePerWorker), 1, "TestCrash", "A line is repeated" },
+        { nameof(Mutant.CommitsOnlyWithAll), 2, "TestFailAgree", "No agreement" },
         { nameof(Mutant.KeepsOneNumber), 3, "TestBasic", "Wrong value" },
         { nameof(Mutant.KeepsEveryRequest), 3, "TestSnapshotSize", "Snapshot too large" },
         { nameof(Mutant.RepeatsChanges), 4, "TestBasic", "Repeated change" },
@@ -45,6 +46,7 @@ public sealed class StudentTests
         Enum.GetNames<Mutant>().Skip(1).Order(),
         Solution.OfStudents.Select(solution => solution.Name).Concat(WarnedOf.Select(row => row.Data.Item1))
             .Concat(MonitorTests.NotInTheTable.Select(row => $"{row.Mutant}"))
+            .Concat(MajorityTests.Mistakes.Select(row => row.Data.Item1))
             .Append(nameof(Mutant.CampaignsBeforeSaving)).Order());
 
     [Theory]

@@ -107,6 +107,8 @@ internal enum LabRule
     MovesInSnapshot,
     LogEntryInNewTerm,
     CheckShardsConfiguration,
+    TryWholeController,
+    TryWholeGroup,
 
     // The lock lab
     CompareVersions,
@@ -131,6 +133,7 @@ internal enum LabRule
     PutWithVersionRead,
     ReleaseWithPut,
     ReleaseOnce,
+    ReleaseWithoutWaiting,
 
     // The commit lab
     HoldLocksToEnd,

@@ -163,8 +163,8 @@ internal sealed partial class RaftMonitor
                 DescribeCopies(),
                 RuleIf(HasMajorityWith(leadership.MatchIfOldRepliesCount), LabRule.IgnoreEarlierTerms),
                 RuleIf(HasMajorityWith(leadership.MatchIfNotReset), LabRule.ResetLeaderState),
-                RuleIf(HasMajorityWith(leadership.MatchIfWholeLogCounts), LabRule.IgnoreOldReplies),
                 RuleIf(HasMajorityWith(leadership.MatchIfSnapshotCoversLog), LabRule.MatchSentSnapshot),
+                RuleIf(HasMajorityWith(leadership.MatchIfWholeLogCounts), LabRule.IgnoreOldReplies),
                 LabRule.CommitByMajority);
         }
 

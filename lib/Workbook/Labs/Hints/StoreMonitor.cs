@@ -29,6 +29,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
     private readonly Dictionary<(int Group, long Index, string Command), Operation> _operationByProposal = [];
     private readonly Dictionary<int, List<Entry>> _logByGroup = [];
     private readonly List<SnapshotRestore> _restores = [];
+    private readonly SilentServers _silentServers = new(harness);
 
     /// <summary>The request that has reached a server in the present event.</summary>
     private Arrival? _arrival;
@@ -76,6 +77,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
     protected override void OnSend(Delivery delivery)
     {
+        _silentServers.OnSend(delivery);
         if (!IsDataServer(delivery.From.Id) && !IsDataServer(delivery.To.Id)) return;
         if (_openCallByClerk.TryGetValue(delivery.To.Id, out var waiting))
             _operationByMessageId[delivery.MessageId] = (waiting, Run.Events);
@@ -147,6 +149,14 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
     protected override void OnFailure(string kind)
     {
+        foreach (var (caller, server, fact) in _silentServers.FindStuckCallers())
+        {
+            var rule = !IsDataServer(caller) ? LabRule.TryOtherServers
+                : IsDataServer(server) ? LabRule.TryWholeGroup
+                : LabRule.TryWholeController;
+            AddSuspicion([LabFailures.NoAnswer], fact, rule);
+        }
+
         foreach (var operation in _openCallByClerk.Values)
         {
             var lastServer = operation.AskedServers.LastOrDefault();

@@ -119,10 +119,13 @@ public static partial class Lab3
                     + "the store holds one key, and one client's last request.");
     }
 
-    /// <summary>No log is longer than eight times what it should be.</summary>
+    /// <summary>
+    /// No log is longer than eight times what it should be. A server that is cut off can't shorten
+    /// its log, so it is not checked.
+    /// </summary>
     internal static void CheckLogSize(StoreHarness harness)
     {
-        var bytes = harness.MeasureLogBytes();
+        var bytes = harness.ConnectedServers.Select(harness.MeasureLogBytes).DefaultIfEmpty().Max();
         var maxBytes = 8 * harness.MaxRaftState;
         if (bytes > maxBytes)
             harness.Fail("Log too large",

@@ -40,6 +40,14 @@ internal sealed class LoadClient(ClerkHarness harness, int number, int clients, 
         }
     }
 
+    /// <summary>One more append after the last round.</summary>
+    public async Task AppendOnceMore()
+    {
+        var value = $"x {number} last y";
+        await _clerk.Append(Key, value);
+        _appends.Add(value);
+    }
+
     /// <summary>Its own key holds what it has appended, each once and in order.</summary>
     public async Task CheckAppends()
     {

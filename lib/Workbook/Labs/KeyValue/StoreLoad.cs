@@ -5,10 +5,13 @@ namespace Workbook.Labs;
 /// <summary>
 /// The labs' <c>GenericTest</c>: three rounds of five seconds in which clients append and get
 /// during faults. After each round, the faults are repaired and all clients get their answers. Each
-/// client's appends must then be there, once and in order.
+/// client's appends must then be there, once and in order. After the last round's crashes or
+/// partitions, only a majority is repaired at first.
 /// </summary>
 internal sealed record StoreLoad
 {
+    private const int RoundCount = 3;
+
     /// <summary>The number of clients.</summary>
     public required int Clients { get; init; }
 
@@ -46,7 +49,7 @@ internal sealed record StoreLoad
         if (IsUnreliable) harness.UseNetwork(Harness.UnreliableNetwork);
         List<LoadClient> clients = [.. Enumerable.Range(0, Clients)
             .Select(number => new LoadClient(harness, number, Clients, SharesKeys, ThinkTime))];
-        foreach (var round in harness.Rounds(3))
+        foreach (var round in harness.Rounds(RoundCount))
         {
             var end = harness.Run.Now + 5.Seconds();
             List<Task> clientTasks = [];
@@ -58,15 +61,46 @@ internal sealed record StoreLoad
 
             if (IsPartitioned) await PartitionRepeatedly(harness, end);
             else await harness.Sleep(end - harness.Run.Now);
-            if (CrashesServers) await harness.RestartAll();
 
+            if (round == RoundCount - 1 && (IsPartitioned || CrashesServers))
+            {
+                await EndWithMajority(harness, clients, clientTasks);
+                continue;
+            }
+
+            if (IsPartitioned) await HealPartition(harness);
+            if (CrashesServers) await harness.RestartAll();
             await Task.WhenAll(clientTasks);
             foreach (var client in clients) await client.CheckAppends();
             CheckSizes(harness);
         }
     }
 
-    /// <summary>Partitions the servers at random, again and again, and then heals them.</summary>
+    private async Task EndWithMajority(StoreHarness harness, List<LoadClient> clients, List<Task> clientTasks)
+    {
+        if (CrashesServers)
+        {
+            if (IsPartitioned) await HealPartition(harness);
+            await harness.CrashAll();
+        }
+
+        await harness.RunOnMajorities(async () =>
+        {
+            await Task.WhenAll(clientTasks);
+            await clients[0].AppendOnceMore();
+            await Task.WhenAll(clients.Select(client => client.CheckAppends()));
+            CheckSizes(harness);
+        });
+        await clients[0].CheckAppends();
+    }
+
+    private static Task HealPartition(StoreHarness harness)
+    {
+        harness.ConnectAll();
+        return harness.Sleep(Harness.ElectionTimeout);
+    }
+
+    /// <summary>Partitions the servers at random, again and again.</summary>
     private static async Task PartitionRepeatedly(StoreHarness harness, Instant end)
     {
         var random = harness.Random.Fork("partitions");
@@ -76,9 +110,6 @@ internal sealed record StoreLoad
             harness.Partition([.. harness.Servers.Where(_ => random.Chance(0.5))]);
             await harness.Sleep(Harness.ElectionTimeout + random.Next(TimeSpan.Zero, 200.Milliseconds()));
         }
-
-        harness.ConnectAll();
-        await harness.Sleep(Harness.ElectionTimeout);
     }
 
     private static void CheckSizes(StoreHarness harness)

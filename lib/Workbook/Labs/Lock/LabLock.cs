@@ -21,7 +21,10 @@ public abstract class LabLock
     /// <summary>Returns when this client holds the lock, however long that takes.</summary>
     public abstract Task Acquire();
 
-    /// <summary>Frees the lock. The tests call it only for the client that holds it.</summary>
+    /// <summary>
+    /// Frees the lock, and returns even if the next client takes it at once. The tests call it only
+    /// for the client that holds it.
+    /// </summary>
     public abstract Task Release();
 
     /// <summary>Waits for the given length of virtual time.</summary>

@@ -63,17 +63,7 @@ internal sealed class LockHarness(
             await LockOf(client, name).Release();
             return true;
         });
-        if (await WaitFor(releasing, MaxWait)) return;
-
-        var packets = PacketsOf(client, turn.ReleasedAt, until: null).Take(8).ToList();
-        var sentence = $"{client}'s Release has not returned for {Words.Time(MaxWait)}.";
-        var violation = new Violation(Property.Answered, sentence)
-        {
-            Headline = "Release never returns",
-            IsLiveness = true,
-        };
-        Caption[] captions = [new(turn.ReleasedAt, $"{client} calls Release."), .. LockLabView.DescribeLoss(packets)];
-        ReportViolation("Release never returns", violation, captions, packets);
+        if (!await WaitFor(releasing, MaxWait)) ReportStuckRelease(turn, turn.ReleasedAt);
     }
 
     /// <summary>Acquires the lock, holds it for a while, and releases it.</summary>
@@ -235,6 +225,42 @@ internal sealed class LockHarness(
         var releasePackets = releasedAt is null ? [] : PacketsOf(releaser, releasedAt, putBetween.Request!.SentAt);
         Caption?[] captions = [.. LockLabView.DescribeLoss(releasePackets), DescribePut(putBetween)];
         return new("Freed by another", captions, [putBetween]);
+    }
+
+    /// <summary>
+    /// A Release that in the end only reads the key, while another client holds the lock, waits for
+    /// that client.
+    /// </summary>
+    private void ReportStuckRelease(Turn turn, Moment releasedAt)
+    {
+        var packets = PacketsOf(turn.Client, releasedAt, until: null);
+        var firstPackets = packets.Take(8).ToList();
+        var sentence = $"{turn.Client}'s Release has not returned for {Words.Time(MaxWait)}.";
+        Caption?[] captions =
+            [new(releasedAt, $"{turn.Client} calls Release."), .. LockLabView.DescribeLoss(firstPackets)];
+
+        if (HolderOf(turn.Name) is { AcquiredAt: { } acquiredAt } holder
+            && PacketsOf(turn.Client, acquiredAt, until: null) is { Count: >= 4 } laterPackets
+            && laterPackets.TakeLast(4).All(packet => packet.RequestOrSelf.Message is GetVersion))
+        {
+            sentence += $" It keeps reading {turn.Name}, although {holder.Client} holds that lock by now.";
+            var nextTurn = new Caption(acquiredAt, $"{holder.Client}'s Acquire returns.");
+            Report("Release waits", [.. captions, nextTurn, DescribeGet(laterPackets.Find(IsDeliveredGetReply))]);
+        }
+        else
+        {
+            Report("Release never returns", captions);
+        }
+
+        void Report(string kind, Caption?[] shown)
+        {
+            var violation = new Violation(Property.Answered, sentence)
+            {
+                Headline = "Release never returns",
+                IsLiveness = true,
+            };
+            ReportViolation(kind, violation, shown, firstPackets);
+        }
     }
 
     /// <summary>

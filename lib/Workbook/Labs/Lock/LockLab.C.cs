@@ -88,11 +88,11 @@ public static partial class LockLab
         var releasing = harness.Release(first);
         await harness.Sleep(10.Milliseconds());
         await harness.Acquire(second);
-        await harness.WaitFor(releasing, 1.Seconds());
+        await releasing;
         var pendingTurn = harness.TakeTurn(third, ShortHold);
         await harness.Sleep(100.Milliseconds());
         await harness.Release(second);
-        await Task.WhenAll(releasing, pendingTurn);
+        await pendingTurn;
     }
 
     /// <summary>Two clients, of which the first has used the lock. So its key exists.</summary>

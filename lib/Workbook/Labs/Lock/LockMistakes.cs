@@ -35,6 +35,8 @@ internal static class LockMistakes
         PutWithVersionRead => "a lock whose put does not name the version that it has just read" + SeePartC,
         ReleaseWithPut => "a lock whose Release does not put with the key's current version" + SeePartC,
         ReleaseOnce => "a lock whose Release puts again after Maybe, and so frees the next holder's lock" + SeePartC,
+        ReleaseWithoutWaiting => "a lock whose Release waits until the lock is free. The next client may take it "
+            + "at once, so Release is done when the key no longer holds its own name" + SeePartC,
         _ => null,
     };
 }

@@ -175,6 +175,8 @@ public static partial class Lab2
             network.Heal();
             await harness.Sleep(Harness.ElectionTimeout);
         }
+
+        await CountCopiesAfterSnapshot(harness, network);
     }
 
     private static async Task TestSnapshotTerm(RaftHarness harness)
@@ -256,6 +258,74 @@ public static partial class Lab2
                 return harness.WaitUntil(() => last < 1 || harness.AppliedAt(last).Servers > 0, HeartbeatWait);
             }
         }
+
+        harness.Connect(harness.Servers);
+        await CountCopiesAfterSnapshot(harness, network);
+    }
+
+    /// <summary>
+    /// A follower confirms a snapshot, and the next entry is one copy short of a majority.
+    /// Many leaders count copies only when an AppendEntries is answered, so such an answer follows.
+    /// Among five servers, it even raises a matchIndex. Then another leader overwrites the entry.
+    /// </summary>
+    private static async Task CountCopiesAfterSnapshot(RaftHarness harness, ScriptedNetwork network)
+    {
+        await harness.AgreeOn(harness.NewCommand(), harness.Servers.Count, retry: true);
+        var leader = await harness.CheckOneLeader();
+        var follower = harness.ServerAfter(leader, 1);
+        var majority = harness.Servers.Count / 2 + 1;
+        NodeId[] helpers = [.. Enumerable.Range(2, majority - 1).Select(place => harness.ServerAfter(leader, place))];
+        var snapshotIndex = await CommitUpToSnapshot(harness, network, leader, helpers);
+
+        var heldReplies = network.AllowOnly(
+            $"hold {follower}'s reply to a snapshot back, and the others' replies",
+            message => IsAmong(message, [leader, follower, .. helpers])
+                && (message.From == leader || (message.From == follower && !ConfirmsSnapshot(message))));
+        await harness.WaitUntil(
+            () => heldReplies.Exists(ConfirmsSnapshot) && heldReplies.Exists(IsFromHelper), HeartbeatWait);
+        List<HeldMessage> confirmations = [.. heldReplies.Where(ConfirmsSnapshot)];
+
+        NodeId[] holders = [leader, .. helpers[1..]];
+        var requests = network.HoldAll();
+        harness.Start(leader, harness.NewCommand());
+        await network.Deliver("the reply to the snapshot", confirmations);
+        network.ConnectOnly(holders);
+        if (holders.Length == 1) await network.Deliver("the other replies", heldReplies.Where(IsFromHelper));
+        else await network.Deliver("the new entry", requests.Where(message => IsAmong(message, holders)));
+        await harness.Sleep(HeartbeatWait);
+
+        harness.Disconnect(holders);
+        network.Heal();
+        await harness.AgreeOn(harness.NewCommand(), majority, retry: true);
+
+        bool IsFromHelper(HeldMessage message) => helpers.Contains(message.From) && message.To == leader;
+
+        bool ConfirmsSnapshot(HeldMessage message) => message.From == follower && message.To == leader
+            && (message.Message is InstallSnapshotReply || harness.LastAppliedOf(follower) >= snapshotIndex);
+    }
+
+    /// <summary>
+    /// The leader commits commands with only these helpers, until its log ends with a snapshot.
+    /// Returns that snapshot's index.
+    /// </summary>
+    private static async Task<long> CommitUpToSnapshot(
+        RaftHarness harness, ScriptedNetwork network, NodeId leader, NodeId[] helpers)
+    {
+        var oldReplies = network.AllowOnly("hold all replies back", message => message.From == leader);
+        await harness.WaitUntil(() => oldReplies.Exists(message => helpers.Contains(message.From)), HeartbeatWait);
+
+        var requests = network.HoldAll();
+        var last = 0L;
+        for (var count = 0; count < HeldEntryCount && !RaftHarness.IsSnapshotIndex(last); count++)
+            last = harness.Start(leader, harness.NewCommand()).Index;
+
+        // A leader that takes any reply for its whole log shows that here, so no hint blames its
+        // handling of snapshots.
+        await network.Deliver("the old replies", oldReplies.Where(IsAnswer));
+        network.ConnectOnly([leader, .. helpers]);
+        await network.Deliver("the entries", requests.Where(message => IsAmong(message, [leader, .. helpers])));
+        await harness.WaitUntil(() => harness.LastAppliedOf(leader) >= last, HeartbeatWait);
+        return last;
     }
 
     /// <summary>Gives the leader eleven commands, and returns the requests that it sends.</summary>

@@ -28,6 +28,11 @@ public static partial class Lab4
         await move.WaitLong(pausesServers: true);
         await harness.NewAdministrator().Move(shard, 2);
         await RequireNoChange(harness, admin, move.Repeat);
+        await harness.RunOnMajorities(async () =>
+        {
+            await admin.Leave(3);
+            await CheckConfiguration(harness, admin, groups: [1, 2]);
+        });
     }
 
     private static async Task RequireNoChange(ShardHarness harness, LabAdministrator admin, Func<Task> deliverCopies)

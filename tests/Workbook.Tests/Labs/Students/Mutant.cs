@@ -109,6 +109,9 @@ internal enum Mutant
     KeepsOldSnapshot,
     SlicesOldEntries,
     TruncatesForOldEntries,
+    MatchesPastSnapshot,
+    MatchesPastSnapshotCountsRarely,
+    CommitsOnlyWithAll,
 
     // Lab 3
     RepliesAtOnce,
@@ -139,6 +142,7 @@ internal enum Mutant
     ForgetsClientAtGet,
     LateGetLowersTable,
     SnapshotsRecentClients,
+    StartsOverAtSilentServer,
 
     // Lab 4
     TiesInHashOrder,
@@ -177,4 +181,7 @@ internal enum Mutant
     GroupForgetsIdleClients,
     GroupKeepsHundredClients,
     ArrivalLowersNumbers,
+    GivesUpAtSilentController,
+    StaysWithSilentController,
+    FetchesFromOneServer,
 }

@@ -54,6 +54,7 @@ internal enum LockMutant
     ReleasesWithOldVersion,
     ReleasesOnlyInMemory,
     ReleasesAgainAfterMaybe,
+    WaitsUntilFreeAfterMaybe,
 }
 
 internal sealed class StudentVersionServer(LockMutant mutant) : Process
@@ -180,6 +181,8 @@ internal sealed class StudentLock(VersionClerk clerk, string name, LockMutant mu
         var result = await clerk.Put(_key, "", _version);
         while (mutant == ReleasesAgainAfterMaybe && result != VersionResult.Done)
             result = await clerk.Put(_key, "", (await clerk.Get(_key)).Version);
+        if (mutant != WaitsUntilFreeAfterMaybe || result != VersionResult.Maybe) return;
+        while ((await clerk.Get(_key)).Value != "") await Sleep(pause);
     }
 
     private async Task<bool> TryToTake(long version)

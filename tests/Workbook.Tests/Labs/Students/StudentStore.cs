@@ -152,6 +152,7 @@ internal sealed class StudentClerk(IReadOnlyList<NodeId> servers, Mutant mutant)
             if (reply is { Err: not Err.WrongLeader }) return reply.Value ?? "";
             if (reply is not null && mutant == Mutant.TakesRefusalForAnswer) return "";
             if (reply is null && mutant == Mutant.StaysWithSilentServer) _leader += servers.Count - 1;
+            if (reply is null && mutant == Mutant.StartsOverAtSilentServer) _leader = -1;
             if (mutant == Mutant.RenumbersRetries) _sequence++;
             await Sleep(20.Milliseconds());
         }

@@ -34,6 +34,7 @@ internal static class SubjectSolutions
         .. Lacking("PutWithVersionRead", AlwaysPutsVersionZero),
         .. Lacking("ReleaseWithPut", ReleasesWithOldVersion, ReleasesOnlyInMemory),
         .. Lacking("ReleaseOnce", ReleasesAgainAfterMaybe),
+        .. Lacking("ReleaseWithoutWaiting", WaitsUntilFreeAfterMaybe),
     ];
 
     public static IReadOnlyList<Solution> OfCommit { get; } =
