@@ -126,6 +126,9 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// <inheritdoc/>
     protected override Message NotLeader() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
 
+    /// <inheritdoc/>
+    protected override bool NamesItsRequest(KeyValueRequest request) => true;
+
     /// <summary>A request in a picture of the log, such as <c>put x “1”</c>.</summary>
     protected override string Label(KeyValueRequest request) => StoreWords.Of(request);
 

@@ -84,6 +84,9 @@ public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerSta
     /// <inheritdoc/>
     protected override Message NotLeader() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
 
+    /// <inheritdoc/>
+    protected override bool NamesItsRequest(ShardEntry entry) => entry is Serve;
+
     /// <summary><c>put x “1”</c>, <c>freeze 4 (#2)</c>, <c>install 4 (#2)</c></summary>
     protected override string Label(ShardEntry entry) => entry.ToLabel();
 

@@ -56,6 +56,9 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
     }
 
     /// <inheritdoc/>
+    protected override bool NamesItsRequest(ControllerRequest request) => request is Change;
+
+    /// <inheritdoc/>
     protected override Message Apply(long index, ControllerRequest request)
     {
         if (request is Query { Num: >= 0 } query && query.Num < _configurations.Count)
