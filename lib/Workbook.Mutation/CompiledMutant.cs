@@ -16,6 +16,9 @@ internal sealed record CompiledMutant(byte[]? Image, IReadOnlyList<CompileError>
     /// <summary>A reader's changes. A probe reports the index of its own.</summary>
     public IReadOnlyList<SourcePlace> Places { get; init; } = [];
 
+    /// <summary>Whether the edit compiles, but its error is a call that must not run.</summary>
+    public bool HasUnknownCall { get; init; }
+
     /// <summary>The system without the edit; null if that is the library's.</summary>
     public CompiledMutant? Original { get; init; }
 

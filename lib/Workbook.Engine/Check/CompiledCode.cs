@@ -33,11 +33,11 @@ internal static class CompiledCode
             foreach (var member in members)
             {
                 yield return (method, member);
-                if (member is not MethodBase callee) continue;
+                if (FindCallee(member) is not { } callee) continue;
                 if (!CodePlace.IsUserCode(callee) || !mayFollow(callee, method)) continue;
 
                 // Any method of a new object may be called, through an interface.
-                var createsObject = callee.IsConstructor && !IsGenerated(callee.DeclaringType!);
+                var createsObject = callee is { IsConstructor: true, IsStatic: false } && !IsGenerated(callee.DeclaringType!);
                 var reachableMethods = createsObject ? ListMethods(callee.DeclaringType) : [callee];
                 foreach (var next in reachableMethods) pending.Enqueue(next);
             }
@@ -87,6 +87,12 @@ internal static class CompiledCode
     /// <summary>A reader's <c>file</c> class gets a name such as &lt;Program&gt;F12AB__Stats, too.</summary>
     public static bool IsGenerated(Type type) =>
         type.Name.StartsWith('<') && !type.Name.Contains(">F", StringComparison.Ordinal);
+
+    /// <summary>A static field may hold a function that its class's initializer has made.</summary>
+    private static MethodBase? FindCallee(MemberInfo used) =>
+        used is FieldInfo { IsStatic: true, DeclaringType: { } type } && !IsCell(type) && !IsGenerated(type)
+            ? type.TypeInitializer
+            : used as MethodBase;
 
     /// <summary>
     /// The search for variables stays in one assembly, or in a notebook's cells. Inside a

@@ -10,7 +10,7 @@ namespace Workbook.Check;
 /// A call's name is <c>System.IO.StreamWriter..ctor(path)</c>: its outermost type, its member, and
 /// the name of its first parameter. Each entry is the start of such names.
 /// </remarks>
-internal static class HarmlessCalls
+public static class HarmlessCalls
 {
     /// <summary>The names of whole packages, whose code needs no search.</summary>
     private static readonly string[] Packages =
@@ -53,6 +53,7 @@ internal static class HarmlessCalls
         .. Members("System.Activator", "CreateInstance() CreateInstance(type)"),
         .. Members("System.Reflection", "MemberInfo.DeclaringType MemberInfo.Name MemberInfo.op_ MethodInfo.op_"),
         .. Members("System.Reflection", "MethodBase.GetCurrentMethod MethodBase.op_"),
+        .. Members("System.Reflection", "FieldInfo.GetValue FieldInfo.op_ PropertyInfo.GetValue PropertyInfo.op_"),
         .. Members("System.MulticastDelegate", "GetInvocationList op_"),
         "Microsoft.CSharp.RuntimeBinder.",
 
@@ -66,6 +67,7 @@ internal static class HarmlessCalls
         .. Members("System.Security.Cryptography", "CryptographicOperations HashAlgorithm HKDF HMAC IncrementalHash"),
         .. Members("System.Security.Cryptography", "AesGcm. ChaCha20Poly1305. KeyedHashAlgorithm. MD5. SHA Shake"),
         .. Members("System.Security.Cryptography", "AsymmetricAlgorithm. ECAlgorithm. ECCurve. ECDsa. RSA. RSASign"),
+        .. Whole("System.Security.Cryptography", "Aes CryptoStream ICryptoTransform SymmetricAlgorithm"),
         "System.IO.Hashing.",
 
         // Async code on one thread. RuntimeWatch notices a wait that blocks, or that has a timeout.
@@ -111,6 +113,7 @@ internal static class HarmlessCalls
         "System.IO.StreamWriter..ctor(path)", "System.Type.InvokeMember",
     ];
 
+    /// <summary>Looks a call up in the list.</summary>
     /// <param name="type">The full name of the outermost type, without its type parameters.</param>
     /// <param name="member">A method's or a property's name, or <c>.ctor</c>.</param>
     /// <param name="firstParameter">The name of the first parameter, if there is one.</param>
@@ -128,7 +131,7 @@ internal static class HarmlessCalls
     }
 
     /// <summary>Whether a type, given by its full name, belongs to a harmless package.</summary>
-    public static bool HasPackageOf(string type) =>
+    internal static bool HasPackageOf(string type) =>
         Array.Exists(Packages, package => type.StartsWith(package, StringComparison.Ordinal));
 
     /// <summary>Whole types or namespaces in a scope. Spaces separate their names.</summary>

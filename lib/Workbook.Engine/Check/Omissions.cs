@@ -7,7 +7,7 @@ namespace Workbook.Check;
 /// The faults and limits that a search has left out. Every verdict that depends on them takes its
 /// words from here: <c>without crashes, lost messages or more than 2 early timers</c>.
 /// </summary>
-internal sealed class Omissions
+public sealed class Omissions
 {
     private static readonly Omission[] AllFaults =
     [
@@ -29,7 +29,7 @@ internal sealed class Omissions
     /// <param name="Phrase">The words that follow “without”.</param>
     private sealed record Omission(FaultEffect? Fault, string Phrase);
 
-    public static Omissions None { get; } = new([]);
+    internal static Omissions None { get; } = new([]);
 
     /// <summary>All faults that were not tried.</summary>
     public static Omissions AllBut(params IReadOnlyCollection<FaultEffect> tried)
@@ -42,7 +42,7 @@ internal sealed class Omissions
     }
 
     /// <summary>The faults that these runs could have had, and did not have.</summary>
-    public static Omissions Of(RunCoverage coverage)
+    internal static Omissions Of(RunCoverage coverage)
     {
         if (!coverage.HasNodes) return None;
 
@@ -60,7 +60,7 @@ internal sealed class Omissions
     public Omissions And(string limit) => new([.. _omissions, new(Fault: null, limit)]);
 
     /// <summary>Adds that no event could be postponed by more than the slack.</summary>
-    public Omissions WithSlack(TimeSpan slack)
+    internal Omissions WithSlack(TimeSpan slack)
     {
         var others = Except(FaultEffect.Delay);
         if (slack == TimeSpan.MaxValue) return others;
@@ -71,7 +71,7 @@ internal sealed class Omissions
     /// <param name="bounds">The bounds of the search.</param>
     /// <param name="hasTimers">Whether the bound on early timers can matter.</param>
     /// <param name="usesSeed">Whether the scenario depends on its seed.</param>
-    public Omissions Within(Bounds bounds, bool hasTimers, bool usesSeed)
+    internal Omissions Within(Bounds bounds, bool hasTimers, bool usesSeed)
     {
         var omissions = Except(FaultEffect.Delay)
             .Limit(FaultEffect.Crash, bounds.Crashes, "crash", "crashes")

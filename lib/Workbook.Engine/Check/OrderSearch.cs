@@ -49,6 +49,7 @@ internal sealed class OrderSearch(
     private bool _hadLossyNetwork;
     private bool _hadDuplicatingNetwork;
     private bool _hadEarlyOption;
+    private bool _hadLongBacklog;
     private bool _usesSeed;
     private bool _skipsLastEarlyTimer;
     private int _truncatedRuns;
@@ -89,6 +90,7 @@ internal sealed class OrderSearch(
         var gap = DescribeGap();
         var hasTimers = _hadEarlyOption || exploration.Coverage.SentMessages > 0;
         var bounds = _skipsLastEarlyTimer ? Bounds with { EarlyTimers = DefaultEarlyTimers - 1 } : Bounds;
+        var omissions = exploration.Omissions.Within(bounds, hasTimers, _usesSeed);
         return exploration with
         {
             Kind = "orders",
@@ -97,7 +99,7 @@ internal sealed class OrderSearch(
             HasOrdersLeft = hasOrdersLeft,
             HasStoppedAtFailure = HasStoppedAtFailure,
             TruncatedRuns = _truncatedRuns,
-            Omissions = exploration.Omissions.Within(bounds, hasTimers, _usesSeed),
+            Omissions = _hadLongBacklog ? omissions.And("other orders within a long backlog") : omissions,
             UnknownReason = LongWork.Defer(() => exploration.UnknownReason.Value ?? gap),
         };
     }
@@ -184,6 +186,7 @@ internal sealed class OrderSearch(
         _hadLossyNetwork |= order.HadLossyNetwork;
         _hadDuplicatingNetwork |= order.HadDuplicatingNetwork;
         _hadEarlyOption |= order.HadEarlyOption;
+        _hadLongBacklog |= order.EarlyTimers is { HadLongBacklog: true };
 
         AddAlternatives(run);
         if (run.UsesSeed && !_usesSeed) AddOtherSeeds();
@@ -207,7 +210,7 @@ internal sealed class OrderSearch(
             foreach (var alternative in decision.Alternatives.Reverse())
             {
                 var prefix = new OrderPrefix(run.Prefix.Seed, choices, index + 1, alternative);
-                if (decision.Overtaking is { } overtaking && alternative == decision.Alternatives[^1])
+                if (decision.Overtakings.TryGetValue(alternative, out var overtaking))
                     AddOvertaking(prefix, decision.EarlyTimers, overtaking);
                 else Push(prefix, decision.EarlyTimers);
             }
@@ -217,7 +220,7 @@ internal sealed class OrderSearch(
     private void AddOvertaking(OrderPrefix prefix, int earlierCount, Overtaking overtaking)
     {
         // A timer that is due after the script's end overtakes nothing.
-        if (overtaking.Until > _horizon) return;
+        if (overtaking.Until > _horizon || (overtaking.IsScriptsTimer && overtaking.Until == _horizon)) return;
 
         // These prefixes wait for all simpler orders, so they could fill the memory.
         if (PrefixCount >= Math.Max(maxRuns, MinPrefixCapacity)) _hasDroppedPrefixes = true;

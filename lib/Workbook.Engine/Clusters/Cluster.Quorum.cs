@@ -18,9 +18,9 @@ public abstract partial class Cluster<TSelf>
 
     /// <summary>
     /// The requests that must succeed while the tolerated machines are faulty. By default, they are
-    /// the clients' <see cref="Simulation.Operations"/>.
+    /// all <see cref="Simulation.Operations"/>.
     /// </summary>
-    protected virtual IEnumerable<ClientOperation> ListQuorumRequests() => ClientOperation.OfClients(Run.Operations);
+    protected virtual IEnumerable<ClientOperation> ListQuorumRequests() => Run.Operations;
 
     void ICluster.ServeWithQuorum(Swarm swarm)
     {

@@ -16,6 +16,8 @@ internal sealed class QuorumStep(
     Func<IEnumerable<ClientOperation>> listRequests,
     TimeSpan waitLimit)
 {
+    private const double LongOutageChance = 0.1;
+
     private static readonly Property Availability = new(
         "Availability",
         "Requests succeed while only the machines that the design needs are working.",
@@ -46,6 +48,9 @@ internal sealed class QuorumStep(
         hasServed = clients.Count > 0
             && AwaitOpenRequests()
             && clients.All(client => AwaitSuccess(client, isRead: false) && AwaitSuccess(client, isRead: true));
+
+        // A protocol must not give up on a machine that comes back after a long time.
+        if (hasServed && _random.Chance(LongOutageChance)) run.RunFor(_random.NextLogUniform(5, 50) * swarm.Timeout);
     }
 
     private void DrawFaults()

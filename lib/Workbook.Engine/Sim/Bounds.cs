@@ -38,7 +38,9 @@ public sealed record Bounds
     /// </summary>
     /// <remarks>
     /// The network is to blame for such a delay, so a deadline gets ten times its length again
-    /// after an early timer. A message that no timer overtakes takes no time.
+    /// after an early timer, and so does <c>RunUntil</c>. The end of a <c>RunFor</c> is a timer,
+    /// too. Later messages on a link may wait behind a late one without counting. A message that
+    /// no timer overtakes takes no time.
     /// </remarks>
     public int? EarlyTimers { get; init; }
 

@@ -136,8 +136,11 @@ public sealed class Node
         Disk.Crash();
     }
 
-    /// <summary>Whether the last request of a client on this node has ended without success.</summary>
-    internal bool HasLastRequestFailed { get; set; }
+    /// <summary>
+    /// Whether the last request of a client on this node has ended without success. A load and the
+    /// hard scenario then don't count its answer.
+    /// </summary>
+    public bool HasLastRequestFailed { get; set; }
 
     /// <summary>The requests and the attempts at a transaction that were aborted on this node.</summary>
     internal int AbortCount { get; set; }

@@ -288,6 +288,7 @@ public abstract class Process
                 $"This {GetType().Name} has run before. Each boot needs a new one: () => new {GetType().Name}(…).");
         _host = host;
         if (host is SimulatedHost simulated && HasUserClass) simulated.AddUserClass(GetType());
+        if (host is SimulatedHost edited && CodePlace.IsMutant(GetType().Assembly)) edited.RunsEditedCode = true;
         Start();
     }
 

@@ -50,6 +50,68 @@ public sealed class EarlyTimerTests
         Assert.Equal(Verdict.No, Explore.Everything(bank.Play).Verdict);
     }
 
+    [Theory, InlineData(2), InlineData(3), InlineData(12)]
+    public void A_timeout_overtakes_any_number_of_heartbeats(int missedCount)
+    {
+        var timeout = (100 * missedCount + 50).Milliseconds();
+
+        var found = Explore.Everything(order => ScenarioRun.Play(order, run =>
+        {
+            var heardCount = 0;
+            var hasTakenOver = false;
+            run.Add("backup", () => new Script(Watch, (_, _, _) => heardCount++));
+            run.Add("primary", () => new Script(Beat));
+            run.Always("one primary", () => !hasTakenOver).RunFor(timeout + 10.Milliseconds());
+
+            async Task Watch(Script me)
+            {
+                await me.Sleep(timeout);
+                hasTakenOver = heardCount == 0;
+            }
+        }));
+
+        Assert.Equal("one primary", found.Counterexample?.Property);
+
+        static async Task Beat(Script me)
+        {
+            while (true)
+            {
+                me.Send("backup", new Ping(0));
+                await me.Sleep(100.Milliseconds());
+            }
+        }
+    }
+
+    [Fact]
+    public void A_backlog_of_retries_does_not_keep_a_search_from_finishing()
+    {
+        var bank = new Deposits
+        {
+            IsCorrect = true,
+            Wait = (run, _) => run.At(2.Seconds(), () => { }).RunFor(3.Seconds()),
+        };
+
+        var found = Explore.Everything(bank.Play, runs: 20_000);
+
+        Assert.Equal((Verdict.Yes, false), (found.Verdict, found.IsCutOff));
+    }
+
+    [Fact]
+    public void A_message_may_outlast_a_wait_of_the_script()
+    {
+        var found = Explore.Everything(order => ScenarioRun.Play(order, run =>
+        {
+            List<Message> received = [];
+            run.Add("register", () => new Script(_ => Task.CompletedTask, (_, message, _) => received.Add(message)));
+            run.Add("writer", () => new Script(_ => Task.CompletedTask));
+            run.Always("in order", () => received is not [Pong, ..]);
+            run.Invoke<Script>("writer", me => me.Send("register", new Ping(0))).RunFor(10.Milliseconds());
+            run.Invoke<Script>("writer", me => me.Send("register", new Pong(0))).RunFor(1.Seconds());
+        }));
+
+        Assert.Equal("in order", found.Counterexample?.Property);
+    }
+
     [Fact]
     public void A_script_may_expect_an_answer_before_the_first_timeout()
     {

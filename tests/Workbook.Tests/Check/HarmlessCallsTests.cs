@@ -42,10 +42,16 @@ public sealed class HarmlessCallsTests
         ["new System.Random"] = () => new Idle(() => new Random().Next()),
         ["Enumerable.Shuffle"] = () => new Idle(() => _ = "abc".Shuffle().First()),
         ["RandomNumberGenerator.GetInt32"] = () => new Idle(() => RandomNumberGenerator.GetInt32(6)),
+        ["DateTimeOffset.UtcNow"] = () => new Idle(() => Clocks.Read()),
         ["Task.Delay"] = () => new Idle(() => Task.Delay(1)),
         ["MethodBase.Invoke"] = () => new Idle(() => typeof(Guid).GetMethod("NewGuid")!.Invoke(null, null)),
         [nameof(GetProcessId)] = () => new Idle(() => _ = GetProcessId()),
     };
+
+    private static class Clocks
+    {
+        public static readonly Func<DateTimeOffset> Read = () => DateTimeOffset.UtcNow;
+    }
 
     private sealed record Entry(int Term, string Command);
 

@@ -23,6 +23,20 @@ public sealed class LeaseAndQuorumTests
         Assert.Equal(Judgment.Unsafe, Mutant.Of(file, old, @new).Judge().Kind);
 
     [Fact]
+    public void A_delete_that_is_given_up_in_a_long_outage_is_found()
+    {
+        var impatient = Mutant.Of(
+            "Memcache/Database.cs",
+            "await CallWithRetry<Done>(cache, delete, options.RepeatAfter);",
+            """
+            var end = Now + 3.Seconds();
+            while (Now < end && await Call<Done>(cache, delete, options.RepeatAfter) is null) { }
+            """);
+
+        Assert.True(impatient.Judge().Kind is Judgment.Unsafe or Judgment.Stuck);
+    }
+
+    [Fact]
     public void A_cached_confirmation_of_leadership_is_unsafe()
     {
         const string file = "ZooKeeper/ZooKeeperServer.Leader.cs";

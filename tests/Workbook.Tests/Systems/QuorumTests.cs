@@ -37,6 +37,17 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    public void A_client_that_never_reads_must_be_served_too()
+    {
+        var polling = new Polling(seed: 2, needed: 3, statesIt: true);
+        polling.Run.Add("c2", () => new Pollster());
+        ClientOperation read = new("c2", "read", _ => Task.FromResult("done")) { IsRead = true };
+        polling.Run.Operations = [.. polling.Run.Operations, read];
+
+        Assert.Equal("Availability", HardScenario.Play(polling, Swarm).Property);
+    }
+
+    [Fact]
     public void Only_the_stated_kinds_of_fault_are_left_in_place()
     {
         var runs = Enumerable.Range(0, 8).Select(seed =>

@@ -32,6 +32,7 @@ internal sealed class Failover(FailoverFault fault, Simulation run)
 
         // A lease often covers only one object, so half of the attacks repeat one kind of write.
         _writes = [.. ClientOperation.OfClients(run.Operations).Where(operation => !operation.IsRead)];
+        if (_writes.Count == 0) _writes = [.. run.Operations.Where(operation => !operation.IsRead)];
         if (_random.Chance(0.5) && DrawOneOf(_writes) is { } model)
             _writes.RemoveAll(write => write.Name != model.Name);
         AskOneOf(_writes);

@@ -1,7 +1,7 @@
 namespace Workbook.Sim;
 
 /// <summary>The effect of a fault, whether a plan, a script or a viewer has caused it.</summary>
-internal enum FaultEffect
+public enum FaultEffect
 {
     Crash,
     CrashWithoutRestart,

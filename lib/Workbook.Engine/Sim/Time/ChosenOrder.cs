@@ -8,8 +8,8 @@ internal readonly record struct Decision(int Chosen, IReadOnlyList<int> Alternat
     /// <summary>The number of early timers before this point.</summary>
     public int EarlyTimers { get; init; }
 
-    /// <summary>The last alternative, if it lets a timer come early; otherwise null.</summary>
-    public Overtaking? Overtaking { get; init; }
+    /// <summary>The options that let a timer come early, by their numbers.</summary>
+    public required IReadOnlyDictionary<int, Overtaking> Overtakings { get; init; }
 }
 
 /// <summary>
@@ -72,13 +72,14 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
             return null;
         }
 
-        var overtaking = EarlyTimers?.FindOvertaking();
+        var overtakings = EarlyTimers?.ListOvertakings(run.Now, end) ?? [];
         RemoveOvertakers(PreferContinuation(readyEvents));
+        EarlyTimers?.KeepBacklogInOrder(readyEvents, run.Now);
         AddCrashes(readyEvents);
-        if (ChooseOption(readyEvents, overtaking) is not { } chosen) return null;
-        if (chosen == readyEvents.Count)
+        if (ChooseOption(readyEvents, overtakings) is not { } chosen) return null;
+        if (chosen >= readyEvents.Count)
         {
-            EarlyTimers!.Hold(overtaking!);
+            EarlyTimers!.Hold(overtakings[chosen - readyEvents.Count]);
             return TakeNextEvent(queue, end);
         }
 
@@ -86,7 +87,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
         var next = readyEvents[chosen];
         if (next is not CrashOrRestart) queue.Remove(next);
         if (next is CrashOrRestart { Node.IsUp: true }) _crashCount++;
-        EarlyTimers?.BeforeEvent(next);
+        EarlyTimers?.BeforeEvent(next, run.Now);
         return next;
     }
 
@@ -120,7 +121,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
         if (options <= 1) return 0;
 
         var chosen = GetScheduledChoice(options) ?? 0;
-        AddDecision(chosen, Enumerable.Range(0, options), overtaking: null);
+        AddDecision(chosen, Enumerable.Range(0, options), overtakings: []);
         return chosen;
     }
 
@@ -134,11 +135,11 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
         return isFault;
     }
 
-    private void AddDecision(int chosen, IEnumerable<int> options, Overtaking? overtaking) =>
+    private void AddDecision(int chosen, IEnumerable<int> options, Dictionary<int, Overtaking> overtakings) =>
         _decisions.Add(new Decision(chosen, [.. options.Where(option => option > chosen)])
         {
             EarlyTimers = EarlyTimers?.Count ?? 0,
-            Overtaking = overtaking,
+            Overtakings = overtakings,
         });
 
     /// <summary>
@@ -184,31 +185,29 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     }
 
     /// <summary>
-    /// The options are the ready events, and then the overtaking. Null means that the run is
+    /// The options are the ready events, and then the overtakings. Null means that the run is
     /// redundant.
     /// </summary>
-    private int? ChooseOption(List<SimEvent> readyEvents, Overtaking? overtaking)
+    private int? ChooseOption(List<SimEvent> readyEvents, List<Overtaking> overtakings)
     {
         var eventOptions = Enumerable.Range(0, readyEvents.Count);
         List<int> awakeOptions = [.. eventOptions.Where(index => !_sleepSet.Contains(readyEvents[index]))];
-        var optionCount = readyEvents.Count;
-        if (overtaking is not null)
-        {
-            HadEarlyOption = true;
-            awakeOptions.Add(optionCount);
-            optionCount++;
-        }
+        var overtakingByOption = overtakings.Index()
+            .ToDictionary(pair => readyEvents.Count + pair.Index, pair => pair.Item);
+        awakeOptions.AddRange(overtakingByOption.Keys);
+        HadEarlyOption |= overtakings.Count > 0;
 
+        var optionCount = readyEvents.Count + overtakings.Count;
         var isDecision = optionCount > 1;
         var scheduledChoice = isDecision ? GetScheduledChoice(optionCount) : null;
         IsRedundant = scheduledChoice is null && awakeOptions.Count == 0;
         if (IsRedundant) return null;
 
         var chosen = scheduledChoice ?? awakeOptions[0];
-        if (isDecision) AddDecision(chosen, awakeOptions, overtaking);
+        if (isDecision) AddDecision(chosen, awakeOptions, overtakingByOption);
 
         // Time passes in an overtaking, and every event depends on that.
-        if (chosen == readyEvents.Count) _sleepSet.Clear();
+        if (chosen >= readyEvents.Count) _sleepSet.Clear();
         else UpdateSleepSet(readyEvents, [.. awakeOptions.Where(index => index < chosen)], readyEvents[chosen]);
         return chosen;
     }

@@ -34,7 +34,10 @@ public enum Judgment
     /// <summary>Runs have reached the edit, and none has failed. That is no proof.</summary>
     NoCounterexample,
 
-    /// <summary>A checker could not decide, or no run with the edit could follow its script.</summary>
+    /// <summary>
+    /// A checker could not decide, no run with the edit could follow its script, or the edit makes a
+    /// call that a run cannot follow.
+    /// </summary>
     Inconclusive,
 
     /// <summary>No run has reached the edit, so it is untested.</summary>
@@ -75,7 +78,7 @@ public sealed class MutantVerdict : IDisplay
     /// <summary>The number of runs that came to the edited statement.</summary>
     public int Reached { get; internal init; }
 
-    /// <summary>The compiler's first errors; empty if the edit compiles.</summary>
+    /// <summary>The errors that keep the edit from running; empty if it runs.</summary>
     public IReadOnlyList<EditError> Errors { get; internal init; } = [];
 
     /// <summary>
@@ -124,7 +127,7 @@ public sealed class MutantVerdict : IDisplay
 
     private string Explanation => Kind switch
     {
-        Judgment.DoesNotCompile => string.Join('\n', Errors),
+        _ when Errors.Count > 0 => string.Join('\n', Errors),
         Judgment.NoCounterexample => DescribeCoverage(),
         Judgment.NotReached when IsUnchanged => "Change the system's code, save it, and run this again.",
         Judgment.NotReached => $"The edited code never ran in {Words.Count(Runs, "run")}, so nothing has tested it.",
@@ -147,7 +150,7 @@ public sealed class MutantVerdict : IDisplay
                     + "but the edit's safety is still open.";
             if (Kind == Judgment.DoesNotCompile && Fork is { Folder.IsOutdated: true })
                 notes += "\nThe workbook has changed this system since you forked it, so your edit may no longer fit.";
-            if (Kind != Judgment.DoesNotCompile && !IsUnchanged) notes += Fork?.Note;
+            if (Errors.Count == 0 && !IsUnchanged) notes += Fork?.Note;
             var unreached = string.Join(" or ", UnreachedChanges.Take(MaxNamedPlaces));
             if (Kind is > Judgment.Endless and < Judgment.NotReached && unreached.Length > 0)
                 notes += $"\nNo run reached your change in {unreached}.";
