@@ -16,6 +16,7 @@ internal sealed class QuorumStep(
     Func<IEnumerable<ClientOperation>> listRequests,
     TimeSpan waitLimit)
 {
+    private const double RebootChance = 0.4;
     private const double LongOutageChance = 0.1;
 
     private static readonly Property Availability = new(
@@ -40,6 +41,7 @@ internal sealed class QuorumStep(
         foreach (var requests in listRequests().GroupBy(request => request.Client).ToList())
             run.Ask(_random.Pick([.. requests]));
         run.RunFor(_random.Next(TimeSpan.Zero, 2 * swarm.Request));
+        if (_random.Chance(RebootChance)) RebootSomeMachines();
         if (run.IsTruncated || !AreFaultsTolerated()) return;
 
         foreach (var (machine, fault) in _faultByMachine) Begin(fault, machine);
@@ -69,6 +71,23 @@ internal sealed class QuorumStep(
 
             var allowed = Array.FindAll(Kinds, kind => ownTolerances.TrueForAll(own => own.Faults.HasFlag(kind)));
             if (allowed.Length > 0) _faultByMachine[machine] = _random.Pick(allowed);
+        }
+    }
+
+    /// <summary>
+    /// A machine must also recover without the faulty ones. A replica or a client without a disk is
+    /// spared, because its reboot would be one more failure.
+    /// </summary>
+    private void RebootSomeMachines()
+    {
+        if (run.IsTruncated || !swarm.Kinds.HasFlag(FaultKinds.Crashes)) return;
+        var replicasAndClients = listTolerances().SelectMany(tolerance => tolerance.Machines)
+            .Concat(listRequests().Select(request => request.Client))
+            .ToHashSet();
+        foreach (var node in run.Nodes.Where(node => swarm.AllowsCrashOf(node.Id)))
+        {
+            var isSpared = node.Disk.Used == 0 && replicasAndClients.Contains(node.Id);
+            if (!isSpared && _random.Chance(0.5)) run.Crash(node.Id).Restart(node.Id);
         }
     }
 

@@ -55,6 +55,8 @@ public sealed class LeaseAndQuorumTests
     [InlineData("Farm/FarmMaster.cs", "message is LeaseGrant grant", "message is RenewLease grant")]
     [InlineData(
         "Paxos/MultiPaxosServer.Proposer.cs", "!HearsMajority(within: 2 * _options.LeaderTimeout)", "_lastSlot < 0")]
+    [InlineData("Aurora/ControlPlane.cs", "if (IsAlive(_writer.Node))",
+        "if (IsAlive(_writer.Node) || !_lastHeartbeatByNode.ContainsKey(_writer.Node))")]
     public void An_edit_that_needs_more_than_a_quorum_is_stuck(string file, string old, string @new) =>
         Assert.Equal(Judgment.Stuck, Mutant.Of(file, old, @new).Judge(runs: 200).Kind);
 }
