@@ -2,6 +2,7 @@ using Workbook.Aurora;
 using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Farm;
+using Workbook.Frangipani;
 using Workbook.Gfs;
 using Workbook.KeyValue;
 using Workbook.Paxos;
@@ -137,6 +138,18 @@ public sealed class QuorumTests
         gfs.RunFor(1.Minutes()).Append("/log", "a");
 
         Assert.Equal([gfs.Servers[^1]], gfs.CopiesOf("/log").Select(copy => copy.Server));
+    }
+
+    [Fact]
+    public void A_deaf_workstation_of_Frangipani_loses_the_lease_that_it_keeps_asking_for()
+    {
+        var fs = new FrangipaniCluster().Create("photos/f", "ws2").Sync("ws2");
+        Deafen(fs.Run, "ws1");
+
+        // A lock server that reboots grants nothing until every lease has reported, or has ended.
+        fs.Crash("ws1").Restart("ws1").RunFor(1.Seconds()).Crash("locks").Restart("locks").RunFor(2.Minutes());
+
+        Assert.Equal("", fs.List("trash", "ws2"));
     }
 
     private static void Deafen(Simulation run, NodeId machine)

@@ -63,6 +63,9 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
         public Instant Ends { get; set; }
 
+        /// <summary>The owner's latest attempt to open the table.</summary>
+        public int Attempt { get; set; }
+
         /// <summary>
         /// Whether the server has noticed the lease's end, and has begun the recovery.
         /// </summary>
@@ -107,7 +110,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         switch (message)
         {
             case OpenTable open:
-                var leaseNumber = GrantLease(from, open.Incarnation);
+                var leaseNumber = GrantLease(from, open);
                 from.Reply(new Leased(leaseNumber));
                 break;
             case Renew renew:
@@ -138,21 +141,28 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     /// <summary>
     /// A rebooted machine gets a new lease and a new log, because recovery still needs the old log.
     /// </summary>
-    private int GrantLease(NodeId owner, long incarnation)
+    private int GrantLease(NodeId owner, OpenTable open)
     {
         var (number, currentLease) = _leases.FirstOrDefault(entry => IsCurrent(entry.Value));
         if (currentLease is null)
         {
             _lastLeaseNumber++;
             number = _lastLeaseNumber;
-            _leases[number] = new Lease(owner, incarnation);
-            _journal!.Append([new Opened(number, owner, incarnation)]);
+            _leases[number] = new Lease(owner, open.Incarnation);
+            _journal!.Append([new Opened(number, owner, open.Incarnation)]);
         }
 
-        _leases[number].Ends = Now + options.Lease;
+        // A resent request extends nothing, or else a deaf workstation's lease would never end.
+        if (open.Attempt > _leases[number].Attempt)
+        {
+            _leases[number].Attempt = open.Attempt;
+            _leases[number].Ends = Now + options.Lease;
+        }
+
         return number;
 
-        bool IsCurrent(Lease lease) => lease.Owner == owner && lease.Incarnation == incarnation && lease.Ends > Now;
+        bool IsCurrent(Lease lease) =>
+            lease.Owner == owner && lease.Incarnation == open.Incarnation && lease.Ends > Now;
     }
 
     /// <summary>

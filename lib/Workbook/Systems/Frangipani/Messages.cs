@@ -14,7 +14,8 @@ public enum LockMode
 
 /// <summary>A workstation mounts the file system.</summary>
 /// <param name="Incarnation">The sender's boot count. Each boot gets its own lease.</param>
-public sealed record OpenTable(long Incarnation) : Message;
+/// <param name="Attempt">Counts the late answers from 1. A resent request keeps it.</param>
+public sealed record OpenTable(long Incarnation, int Attempt = 1) : Message;
 
 /// <summary>The workstation's lease, on which all its locks depend (§6).</summary>
 public sealed record Leased(int Lease) : Message;

@@ -211,10 +211,11 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     /// <inheritdoc/>
     protected override void Start() => Spawn(async () =>
     {
-        while (_lease == 0)
+        for (var attempt = 1; _lease == 0; attempt++)
         {
             var sentAt = Now;
-            var leased = await CallWithRetry<Leased>(LockServer, new OpenTable(Incarnation), options.RetryAfter);
+            var request = new OpenTable(Incarnation, attempt);
+            var leased = await CallWithRetry<Leased>(LockServer, request, options.RetryAfter);
 
             // A lease counts from the request, so a reply that took too long is of little use.
             if (Now - sentAt < options.RenewalInterval)
