@@ -6,10 +6,14 @@ namespace Workbook.Mutation;
 /// <param name="Changes">The whole text of each file that the reader has changed or added.</param>
 internal sealed record ForkBasis(ForkFolder Folder, SourceSet Sources, Dictionary<string, string> Changes)
 {
-    /// <summary>The systems that are built on the forked one, but don't compile with its files.</summary>
+    /// <summary>
+    /// The systems that are built on the forked one, but don't compile with its files.
+    /// </summary>
     public IReadOnlyList<string> LeftOutSystems { get; init; } = [];
 
-    /// <summary>The lines that a result must add, each after a line break; empty for none.</summary>
+    /// <summary>
+    /// The lines that a result must add, each after a line break; empty for none.
+    /// </summary>
     public string Note
     {
         get

@@ -37,7 +37,8 @@ internal static class CompiledCode
                 if (!CodePlace.IsUserCode(callee) || !mayFollow(callee, method)) continue;
 
                 // Any method of a new object may be called, through an interface.
-                var createsObject = callee is { IsConstructor: true, IsStatic: false } && !IsGenerated(callee.DeclaringType!);
+                var createsObject =
+                    callee is { IsConstructor: true, IsStatic: false } && !IsGenerated(callee.DeclaringType!);
                 var reachableMethods = createsObject ? ListMethods(callee.DeclaringType) : [callee];
                 foreach (var next in reachableMethods) pending.Enqueue(next);
             }

@@ -165,7 +165,9 @@ public sealed class FrozenFileTests : IDisposable
         ];
     }
 
-    /// <summary>A file's name depends on the build, so the test gives it the name of today's.</summary>
+    /// <summary>
+    /// A file's name depends on the build, so the test gives it the name of today's.
+    /// </summary>
     [Fact]
     public void A_finished_result_of_the_grader_comes_back_whole()
     {

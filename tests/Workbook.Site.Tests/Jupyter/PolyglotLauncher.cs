@@ -30,7 +30,9 @@ internal static class PolyglotLauncher
         return Process.Start(start)!;
     }
 
-    /// <summary>The parser reads <c>.dib</c> files. It does not get the kernel's variables.</summary>
+    /// <summary>
+    /// The parser reads <c>.dib</c> files. It does not get the kernel's variables.
+    /// </summary>
     public static Process StartParser() =>
         Process.Start(Describe("dotnet", ReadCommand("notebookParserArgs", "notebook-parser")))!;
 

@@ -118,7 +118,9 @@ public sealed class OutdatedForkTests : IDisposable
         Assert.Contains("Missing();", File.ReadAllLines(error.File)[error.Line - 1], StringComparison.Ordinal);
     }
 
-    /// <summary>This fails as soon as the engine lacks something that a stored fork needs.</summary>
+    /// <summary>
+    /// This fails as soon as the engine lacks something that a stored fork needs.
+    /// </summary>
     [Theory]
     [InlineData("2.0/fork", Server)]
     [InlineData("2.0/forks/raft", "Raft/RaftServer.RequestVote.cs")]

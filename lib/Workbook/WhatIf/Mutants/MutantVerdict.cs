@@ -35,8 +35,8 @@ public enum Judgment
     NoCounterexample,
 
     /// <summary>
-    /// A checker could not decide, no run with the edit could follow its script, or the edit makes a
-    /// call that a run cannot follow.
+    /// A checker could not decide, no run with the edit could follow its script, or the edit makes
+    /// a call that a run cannot follow.
     /// </summary>
     Inconclusive,
 

@@ -20,7 +20,9 @@ internal static class UsualLoad
     public static string CodeFor(string system) =>
         system == "Raft" ? "new Workbook.KeyValue.KeyValueCluster().Measure()" : CodeWithoutOtherSystems(system);
 
-    /// <summary>An expression in the system's namespace that needs no system on top of it.</summary>
+    /// <summary>
+    /// An expression in the system's namespace that needs no system on top of it.
+    /// </summary>
     public static string CodeWithoutOtherSystems(string system) => system switch
     {
         "Limits" or "Threads" => "\"This system has no clients. A fork can return another value from Cost.\"",
