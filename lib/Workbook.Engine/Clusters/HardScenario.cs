@@ -10,9 +10,10 @@ namespace Workbook.Clusters;
 /// </summary>
 /// <remarks>
 /// Before the last healing, a quorum must answer by itself, while the machines that the cluster
-/// says it tolerates (<see cref="Tolerance"/>) stay faulty. Your own cluster always gets this step.
-/// The course's systems get it under a harsh schedule (<see cref="Schedule.IsHarsh"/>), because a
-/// plain seed names one fixed run of theirs.
+/// says it tolerates (<see cref="Tolerance"/>) stay faulty. Two seeds in three have this step. The
+/// others leave it out, because new faults can shake a stuck system loose. The course's systems get
+/// it only under a harsh schedule (<see cref="Schedule.IsHarsh"/>), because a plain seed names one
+/// fixed run of theirs.
 /// </remarks>
 /// <example><code>
 /// var swarm = new Swarm(Request: 4.Milliseconds(), Timeout: 50.Milliseconds());
@@ -30,6 +31,8 @@ public static class HardScenario
     /// <summary>The situation of a run in which a bare quorum has served its clients.</summary>
     public const string QuorumServes = "a quorum serves by itself";
 
+    private const double QuorumChance = 2.0 / 3;
+
     /// <summary>Plays the scenario on a cluster that has booted.</summary>
     /// <param name="cluster">The cluster. Its clients do its run's operations.</param>
     /// <param name="swarm">The system's time scales, and the faults that it allows for.</param>
@@ -40,7 +43,8 @@ public static class HardScenario
         var isAnswered = false;
         run.SometimesInTheEnd("a request is answered before the faults end", () => isAnswered);
         if (run.FaultsEnd > run.Now) run.At(run.FaultsEnd.SinceStart, CheckForAnswers);
-        var testsQuorum = run.Schedule.IsHarsh || !CodePlace.IsLibraryCode(cluster.GetType());
+        var testsQuorum = (run.Schedule.IsHarsh || !CodePlace.IsLibraryCode(cluster.GetType()))
+            && run.Random.Fork("ending").Chance(QuorumChance);
         return RequireVerdict(RunRecovery(cluster, testsQuorum ? swarm : null));
 
         void CheckForAnswers() => isAnswered = run.Requests.Any(request => request.Answer is not null);

@@ -37,6 +37,17 @@ public sealed class LeaseAndQuorumTests
     }
 
     [Fact]
+    public void A_stall_that_one_more_fault_would_end_is_found()
+    {
+        var trustsAnyMessage = Mutant.Of(
+            "VirtualMachineFt/Hypervisor.cs",
+            "message is Heartbeat heartbeat && heartbeat.Pair == PairNumber",
+            "from.Node == _peer");
+
+        Assert.Equal(Judgment.Stuck, trustsAnyMessage.Judge().Kind);
+    }
+
+    [Fact]
     public void A_cached_confirmation_of_leadership_is_unsafe()
     {
         const string file = "ZooKeeper/ZooKeeperServer.Leader.cs";
