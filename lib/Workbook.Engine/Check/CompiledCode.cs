@@ -89,11 +89,16 @@ internal static class CompiledCode
     public static bool IsGenerated(Type type) =>
         type.Name.StartsWith('<') && !type.Name.Contains(">F", StringComparison.Ordinal);
 
-    /// <summary>A static field may hold a function that its class's initializer has made.</summary>
-    private static MethodBase? FindCallee(MemberInfo used) =>
-        used is FieldInfo { IsStatic: true, DeclaringType: { } type } && !IsCell(type) && !IsGenerated(type)
-            ? type.TypeInitializer
-            : used as MethodBase;
+    /// <summary>
+    /// A static field may hold a function that its class's initializer has made. A plain value,
+    /// such as a timeout, holds none.
+    /// </summary>
+    private static MethodBase? FindCallee(MemberInfo used)
+    {
+        if (used is not FieldInfo { IsStatic: true, DeclaringType: { } type } field) return used as MethodBase;
+        var holdsNoCode = IsCell(type) || IsGenerated(type) || MessageLayout.IsAlwaysImmutable(field.FieldType);
+        return holdsNoCode ? null : type.TypeInitializer;
+    }
 
     /// <summary>
     /// The search for variables stays in one assembly, or in a notebook's cells. Inside a

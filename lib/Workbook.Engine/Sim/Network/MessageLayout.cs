@@ -74,7 +74,7 @@ internal sealed class MessageLayout
     }
 
     /// <summary>Whether a field of this type needs no look.</summary>
-    private static bool IsAlwaysImmutable(Type type) => IsAlwaysImmutable(type, classDepth: 0);
+    public static bool IsAlwaysImmutable(Type type) => IsAlwaysImmutable(type, classDepth: 0);
 
     private static bool IsAlwaysImmutable(Type type, int classDepth)
     {
