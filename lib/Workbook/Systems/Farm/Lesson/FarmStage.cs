@@ -54,7 +54,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
             Lesson = "The manager made the backup a primary. Every commit goes to all copies, so one survivor "
                 + "is enough: FaRM needs two copies to survive one failure, where Raft needs three.",
             SolutionScript = """
-                seed 1 until 0.023s
+                seed 1 until 0.03s
                 0.5ms crash P1 — Take the primary of x away.
                 1ms C1 x = x+1 — C1 will ask until somebody answers.
                 """,
@@ -65,7 +65,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
             Lesson = "A client writes to a backup only after all its locks and checks have succeeded. "
                 + "So the backup's record proves that the transaction may commit, and recovery finishes it.",
             SolutionScript = """
-                seed 1 until 0.023s
+                seed 1 until 0.03s
                 0.1ms C1 x = x+1 — Start a transaction, and watch for its message to B1.
                 0.28ms crash C1 — x is locked, and C1 will never say “commit”.
                 """,

@@ -50,6 +50,7 @@ public sealed partial record FarmRules
         {
             When = record => record.Event is ValidatedBeforeLocking,
         },
+        new RuleExplanation(nameof(BlockRecovering), "a backup serves nothing until it is primary and has recovered"),
         new RuleExplanation(nameof(PreciseMembership), "a client reads nothing once its lease has expired"),
     };
 
