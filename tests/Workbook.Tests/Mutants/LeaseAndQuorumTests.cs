@@ -17,6 +17,7 @@ public sealed class LeaseAndQuorumTests
     [InlineData("Craq/CraqServer.cs", "< consistency.Age);", "< consistency.Age + 35.Milliseconds());")]
     [InlineData("Aurora/AuroraDatabase.cs", "sentAt + options.Lease;", "sentAt + 2.5 * options.Lease;")]
     [InlineData("Gfs/GfsChunkserver.cs", "sentAt + options.Lease)", "sentAt + 1.3 * options.Lease)")]
+    [InlineData("Gfs/GfsChunkserver.cs", "Now + grant.Length", "Now + 1.3 * grant.Length")]
     [InlineData("Frangipani/Workstation.cs", "true }) _leaseEnds = sentAt +", "true }) _leaseEnds = sentAt + 1.1 *")]
     [InlineData("Farm/FarmMachine.cs", "_leaseUntil = sentAt +", "_leaseUntil = sentAt + 2.5 *")]
     public void A_lease_that_outlasts_its_promise_is_unsafe(string file, string old, string @new) =>
@@ -63,6 +64,7 @@ public sealed class LeaseAndQuorumTests
     [Theory]
     [InlineData(
         "ShardedKeyValue/ShardClient.cs", "_serverIndex = PickNext", "if (reply is not null) _serverIndex = PickNext")]
+    [InlineData("Paxos/PaxosProposer.cs", "(_acceptors.Count / 2) + 1", "_acceptors.Count")]
     [InlineData("Farm/FarmMaster.cs", "message is LeaseGrant grant", "message is RenewLease grant")]
     [InlineData(
         "Paxos/MultiPaxosServer.Proposer.cs", "!HearsMajority(within: 2 * _options.LeaderTimeout)", "_lastSlot < 0")]

@@ -112,8 +112,11 @@ public static class GfsScenarios
             }
         }
 
+        // Without a rule, the story should show what two primaries do to the data.
+        var hasAllRules = (rules ?? GfsRules.All) == GfsRules.All;
         var longLeases = QuickOptions with { Lease = 3.Seconds() };
-        return PlayWorkload(schedule, rules, cuts.OrderBy(cut => cut.At), options: longLeases);
+        return PlayWorkload(
+            schedule, rules, cuts.OrderBy(cut => cut.At), options: longLeases, checksLeases: hasAllRules);
     }
 
     /// <summary>Bits flip on the disk of one server.</summary>
@@ -247,9 +250,11 @@ public static class GfsScenarios
         GfsRules? rules,
         IEnumerable<PlannedFault> faults,
         NetworkOptions? network = null,
-        GfsOptions? options = null)
+        GfsOptions? options = null,
+        bool checksLeases = false)
     {
         var gfs = new GfsCluster(Servers.Length, clients: 3, schedule, rules, options ?? QuickOptions, network);
+        if (checksLeases) gfs.Run.Always(() => FindTwoPrimaries(gfs));
         gfs.Run.Plan(faults.Where(fault => fault.At > gfs.Run.Now.SinceStart));
         foreach (var operation in gfs.Run.Script(PlanOperations(schedule.Seed, gfs.Clients)))
             gfs.Run.At(operation.At, () => gfs.Do(operation.Client, client => RunOperation(client, operation)));
