@@ -29,8 +29,7 @@ internal static class CompiledCode
             var isNew = visited.Add((method.Module, method.MetadataToken));
             if (!isNew) continue;
 
-            var members = Instruction.ReadAll(method).Select(instruction => instruction.Member).OfType<MemberInfo>();
-            foreach (var member in members)
+            foreach (var member in MethodMembers.Of(method))
             {
                 yield return (method, member);
                 if (FindCallee(member) is not { } callee) continue;
@@ -50,14 +49,14 @@ internal static class CompiledCode
     }
 
     /// <summary>
-    /// Finds the static fields and captured variables that some functions use. A captured variable
+    /// Finds the static fields and captured variables that a function uses. A captured variable
     /// may hold another function, such as the factory of a process, which is then searched, too.
     /// </summary>
-    public static (List<Delegate> Functions, List<Variable> Variables) FindVariables(IEnumerable<Delegate> start)
+    public static IEnumerable<Variable> FindVariables(Delegate start)
     {
         List<Delegate> functions = [];
         List<Variable> variables = [];
-        var pending = new Queue<Delegate>(start.SelectMany(function => function.GetInvocationList()));
+        var pending = new Queue<Delegate>(start.GetInvocationList());
         while (pending.TryDequeue(out var function))
         {
             if (functions.Contains(function)) continue;
@@ -70,14 +69,14 @@ internal static class CompiledCode
             }
         }
 
-        return (functions, [.. variables.Distinct()]);
+        return variables.Distinct();
     }
 
     /// <summary>
     /// Whether this is a lambda or a static method of the library. It has no state of its own, but
     /// it may wrap one of the reader's functions.
     /// </summary>
-    public static bool IsLibraryFunction(MethodBase method) =>
+    private static bool IsLibraryFunction(MethodBase method) =>
         CodePlace.IsLibraryCode(method.DeclaringType) && (method.IsStatic || method.Name.StartsWith('<'));
 
     /// <summary>A cell is a class such as Submission#3. No source can declare that name.</summary>
@@ -104,10 +103,10 @@ internal static class CompiledCode
     /// The search for variables stays in one assembly, or in a notebook's cells. Inside a
     /// third-party package it would raise false alarms, such as a cache that fills on first use.
     /// </summary>
-    public static bool IsInSearchScope(MethodBase callee, MethodBase caller) =>
+    private static bool IsInSearchScope(MethodBase callee, MethodBase caller) =>
         callee.Module.Assembly == caller.Module.Assembly || IsInCell(callee.DeclaringType);
 
-    public static IEnumerable<MethodBase> ListMethods(Type? type)
+    private static IEnumerable<MethodBase> ListMethods(Type? type)
     {
         if (type is null || type == typeof(object)) return [];
         var inheritedMethods = ListMethods(type.BaseType);

@@ -36,7 +36,7 @@ internal sealed class GlobalState
 
     public GlobalState(Delegate script)
     {
-        foreach (var (field, owner) in CompiledCode.FindVariables([script]).Variables)
+        foreach (var (field, owner) in CompiledCode.FindVariables(script))
         {
             if (IsGlobal(field)) WatchField(field, owner);
         }

@@ -8,7 +8,8 @@ namespace Workbook.Sim;
 /// Gives a receiver a message as it was when it was sent. A real network copies all of a message.
 /// This copies only the parts that can change, so an immutable message stays the same object.
 /// </summary>
-internal sealed class MessageCopier
+/// <param name="runsQueries">If false, the copy of a query is a query on copied data.</param>
+internal sealed class MessageCopier(bool runsQueries)
 {
     /// <summary>It costs less to look at fewer objects again than to remember them.</summary>
     private const int FewestObjectsToRemember = 32;
@@ -26,7 +27,13 @@ internal sealed class MessageCopier
 
     /// <summary>The message itself if nothing in it can change; otherwise a copy.</summary>
     /// <exception cref="ArgumentException">A part of the message can't be copied.</exception>
-    public static Message Copy(Message message) => CanChange(message) ? new MessageCopier().CopyAll(message) : message;
+    public static Message Copy(Message message) =>
+        CanChange(message) ? (Message)new MessageCopier(runsQueries: true).CopyAll(message) : message;
+
+    /// <summary>The same for a record of any type, which the copy keeps.</summary>
+    /// <inheritdoc cref="Copy"/>
+    public static T CopyRecord<T>(T record) =>
+        record is object value && CanChange(value) ? (T)new MessageCopier(runsQueries: false).CopyAll(value) : record;
 
     private static bool CanChange(object value)
     {
@@ -96,11 +103,11 @@ internal sealed class MessageCopier
     }
 
     private static ArgumentException Refuse(string part, string advice) =>
-        new($"The network can't copy a message that holds {part}: {advice}.");
+        new($"A message or a record that holds {part} can't be copied: {advice}.");
 
-    private Message CopyAll(Message message)
+    private object CopyAll(object value)
     {
-        var copy = (Message)CopyChangeable(message);
+        var copy = CopyChangeable(value);
         while (_shallowCopies.TryPop(out var part)) CopyParts(part);
         foreach (var (table, item) in _hashTables) CallGeneric(nameof(Rehash), item, table);
         return copy;
@@ -115,7 +122,9 @@ internal sealed class MessageCopier
         var layout = MessageLayout.Of(value);
         if (layout.IsBuilder) throw Refuse("a builder", "call ToImmutable() on it");
 
-        var copy = layout.QueryItem is { } item ? CallGeneric(nameof(RunQuery), item, value)! : Clone(value);
+        var copy = runsQueries && layout.QueryItem is { } item
+            ? CallGeneric(nameof(RunQuery), item, value)!
+            : Clone(value);
         _copiesByOriginal[value] = copy;
         if (layout.HashTableItem is { } entry) _hashTables.Push((copy, entry));
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -79,6 +80,8 @@ internal sealed class MessageLayout
     private static bool IsAlwaysImmutable(Type type, int classDepth)
     {
         if (type.IsPrimitive || type.IsEnum || type.IsPointer || type == typeof(string)) return true;
+        if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
+            return IsAlwaysImmutable(type.GenericTypeArguments[0], classDepth);
         if (type.IsValueType) return ListFields(type).All(field => IsAlwaysImmutable(field.FieldType, classDepth));
 
         // Unless its class is sealed, a field may hold a value of a subclass.

@@ -1,21 +1,10 @@
 using System.Runtime.ExceptionServices;
-using Workbook.Check;
 
 namespace Workbook.Data;
 
 /// <summary>Runs workers side by side, each on its own thread.</summary>
 internal static class AllCores
 {
-    /// <summary>
-    /// The number of workers that may call a job's functions: one per core, but only one if a
-    /// function changes a shared variable.
-    /// </summary>
-    public static int CountFor(IEnumerable<Delegate?> functions)
-    {
-        var cores = Environment.ProcessorCount;
-        return cores > 1 && SharedVariables.MayBeChangedByAny(functions.OfType<Delegate>()) ? 1 : cores;
-    }
-
     /// <summary>
     /// Starts the workers, and waits for all of them. If a worker throws, the others are asked to
     /// stop, and the first exception is thrown here. A browser has no threads and runs only worker

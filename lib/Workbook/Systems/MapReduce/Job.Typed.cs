@@ -28,12 +28,6 @@ public sealed class Job<TKey, TValue, TResult> : Job
 
     internal Reducer<TKey, TValue, TResult> Reducer { get; }
 
-    internal override Delegate?[] Functions =>
-    [
-        Mapper, Combiner, _step.Partitioner, Reducer,
-        .. KeyCodec.Functions, .. ValueCodec.Functions, .. ResultCodec.Functions,
-    ];
-
     internal Codec<TKey> KeyCodec { get; }
 
     internal Codec<TValue> ValueCodec { get; }
@@ -45,9 +39,17 @@ public sealed class Job<TKey, TValue, TResult> : Job
     /// <summary>
     /// The same job with output lines that hold the result alone, not <c>key result</c>.
     /// </summary>
-    public Job<TKey, TValue, TResult> WithoutKeys() => new(_step, Reducer, ResultCodec) { WritesKeys = false };
+    public Job<TKey, TValue, TResult> WithoutKeys() =>
+        new(_step, Reducer, ResultCodec) { WritesKeys = false, IsParallel = IsParallel };
 
-    /// <summary>Runs the job over files, folders or patterns, on this machine's cores.</summary>
+    /// <summary>
+    /// The same job on all cores. Its functions and codecs then run on several threads at once, so
+    /// they must not change anything that they share, such as a variable outside them.
+    /// </summary>
+    public Job<TKey, TValue, TResult> AsParallel() =>
+        new(_step, Reducer, ResultCodec) { WritesKeys = WritesKeys, IsParallel = true };
+
+    /// <summary>Runs the job over files, folders or patterns, on this machine.</summary>
     public new JobResult<TKey, TResult> Run(
         IEnumerable<string> files,
         string? output = null,
@@ -56,7 +58,7 @@ public sealed class Job<TKey, TValue, TResult> : Job
         string? encoding = null) =>
         (JobResult<TKey, TResult>)base.Run(files, output, reducers, options, encoding);
 
-    /// <summary>Runs the job over a file, a folder or a pattern, on this machine's cores.</summary>
+    /// <summary>Runs the job over a file, a folder or a pattern, on this machine.</summary>
     public new JobResult<TKey, TResult> Run(
         string path, string? output = null, int reducers = 8, RunOptions? options = null, string? encoding = null) =>
         Run([path], output, reducers, options, encoding);

@@ -26,7 +26,7 @@ public delegate void Reducer<in TKey, in TValue, out TResult>(
 
 /// <summary>
 /// A MapReduce job: a map function, a reduce function, and nothing about machines. The same job can
-/// run on this machine's cores (<c>Run</c>), as a plain sequential program that defines the right
+/// run on this machine's files (<c>Run</c>), as a plain sequential program that defines the right
 /// answer (<c>RunSequentially</c>), or task by task under any engine, such as a simulated cluster
 /// (<see cref="RunMapTask"/>, <see cref="RunReduceTask"/>).
 /// </summary>
@@ -103,8 +103,8 @@ public abstract partial class Job
             + "remove async, and wait for each task with .GetAwaiter().GetResult().");
     }
 
-    /// <summary>The functions that its tasks call.</summary>
-    internal abstract Delegate?[] Functions { get; }
+    /// <summary>Whether its functions may be called on several threads at once.</summary>
+    internal bool IsParallel { get; private protected init; }
 
     /// <summary>The same result, with the types of this job's keys and results.</summary>
     internal abstract JobResult ToTypedResult(JobResult result);

@@ -68,7 +68,6 @@ public static class PairRdd
     /// Combines the values of each key into one, with a function that is associative and
     /// commutative. Map tasks combine their own values before any data is moved.
     /// </summary>
-    /// <remarks>The function must not change its arguments, because they may be records.</remarks>
     public static Rdd<(TKey Key, TValue Value)> ReduceByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, int? partitions = null) =>
         pairs.ReduceByKey(reduce, ChoosePartitioner(partitions, pairs));

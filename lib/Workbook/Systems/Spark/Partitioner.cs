@@ -19,9 +19,6 @@ public abstract class Partitioner
     /// <summary>The number of partitions.</summary>
     public int Partitions { get; }
 
-    /// <summary>The reader's function that places a key, if there is one.</summary>
-    internal virtual Delegate? Function => null;
-
     /// <summary>The partition of a key, from 0.</summary>
     public abstract int PartitionOf<TKey>(TKey key);
 
@@ -39,8 +36,6 @@ public abstract class Partitioner
 
     private sealed class CustomPartitioner<T>(int partitions, Func<T, int> place, string name) : Partitioner(partitions)
     {
-        internal override Delegate Function => place;
-
         public override int PartitionOf<TKey>(TKey key)
         {
             if (key is null) throw RecordHash.CreateNullKeyError();

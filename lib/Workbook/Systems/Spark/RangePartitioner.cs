@@ -35,8 +35,6 @@ public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartit
         }
     }
 
-    internal override Delegate Function => _order.Compare;
-
     /// <inheritdoc/>
     public override int PartitionOf<TOther>(TOther key)
     {

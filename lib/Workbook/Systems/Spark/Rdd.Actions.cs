@@ -31,7 +31,6 @@ public abstract partial class Rdd<T>
     public long Count() => RunOnAllPartitions("count", (records, _) => records.LongCount()).Sum();
 
     /// <summary>Combines all records with a function that is associative and commutative.</summary>
-    /// <remarks>The function must not change its arguments, because they may be records.</remarks>
     /// <exception cref="SparkException">There are no records.</exception>
     public T Reduce(Func<T, T, T> reduce)
     {
@@ -49,7 +48,7 @@ public abstract partial class Rdd<T>
     /// <param name="zero">
     /// Makes a new start value for each partition's sum, and for the final merge.
     /// </param>
-    /// <param name="add">Adds a record to a sum. It may change the sum, not the record.</param>
+    /// <param name="add">Adds a record to a sum. It may change the sum.</param>
     /// <param name="merge">Merges the sums of two partitions. It may change the first.</param>
     public TSum Aggregate<TSum>(Func<TSum> zero, Func<TSum, T, TSum> add, Func<TSum, TSum, TSum> merge)
     {

@@ -84,9 +84,6 @@ public abstract class Rdd : IDisplay
     /// <summary>The length of the longest chain of narrow transformations that ends here.</summary>
     internal int NarrowSteps { get; private set; }
 
-    /// <summary>The function that its tasks call, if they call one.</summary>
-    internal virtual Delegate? Function => null;
-
     /// <summary>
     /// The size of a source partition on disk, in bytes. It is 0 for a derived dataset.
     /// </summary>

@@ -8,7 +8,7 @@ namespace Workbook.Spark;
 /// and compute nothing. Actions compute. A transformation's function must be deterministic, because
 /// a lost partition is computed again, perhaps on another machine.
 /// </summary>
-/// <remarks>All tasks share the same records, so never change one.</remarks>
+/// <remarks>A function may change its records, because each action gets its own copies.</remarks>
 public abstract partial class Rdd<T> : Rdd
 {
     private protected Rdd(
@@ -98,7 +98,7 @@ public abstract partial class Rdd<T> : Rdd
             return Compute(partition, task);
         }
 
-        return ComputeBlock(partition, task).Records;
+        return RecordCopies<T>.Of(ComputeBlock(partition, task).Records);
     }
 
     /// <summary>Computes a partition from its parents, ignoring its own cache.</summary>
@@ -119,7 +119,7 @@ public abstract partial class Rdd<T> : Rdd
         return block;
     }
 
-    private T[] ReadCheckpoint(int partition, TaskContext task)
+    private IEnumerable<T> ReadCheckpoint(int partition, TaskContext task)
     {
         var block = task.Executor.ReadCheckpoint(this, partition);
         if (StorageLevel == StorageLevel.None) return ReadBlock(block, task);
@@ -135,9 +135,9 @@ public abstract partial class Rdd<T> : Rdd
         task.Metrics.CheckpointBytes += block.Bytes;
     }
 
-    private static T[] ReadBlock(Block block, TaskContext task)
+    private static IEnumerable<T> ReadBlock(Block block, TaskContext task)
     {
         task.Metrics.CachedBytesRead += block.Bytes;
-        return ((Block<T>)block).Records;
+        return RecordCopies<T>.Of(((Block<T>)block).Records);
     }
 }

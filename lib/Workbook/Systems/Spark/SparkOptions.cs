@@ -4,8 +4,8 @@ namespace Workbook.Spark;
 public sealed record SparkOptions
 {
     /// <summary>
-    /// The number of tasks that run at once on this machine. Null means one per core, or only one
-    /// if a function of the job changes a variable that the tasks share.
+    /// The number of tasks that run at once on this machine. Null means one, or one per core
+    /// after <see cref="SparkContext.AsParallel"/> and in PageRank.
     /// </summary>
     public int? Threads { get; init; }
 

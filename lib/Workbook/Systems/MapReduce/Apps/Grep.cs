@@ -18,6 +18,7 @@ public static partial class Jobs
             {
                 if (regex.IsMatch(line.Text)) emit(line.File, line.Bytes);
             })
-            .Identity(); // The reduce function writes each line unchanged.
+            .Identity() // The reduce function writes each line unchanged.
+            .AsParallel();
     }
 }

@@ -15,5 +15,6 @@ public static partial class Jobs
         {
             var distinctFiles = new SortedSet<string>(files, StringComparer.Ordinal);
             return $"{distinctFiles.Count} {string.Join(',', distinctFiles)}";
-        });
+        })
+        .AsParallel();
 }

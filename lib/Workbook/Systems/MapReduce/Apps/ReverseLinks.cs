@@ -16,5 +16,6 @@ public static partial class Jobs
         {
             foreach (Match link in LinkPattern.Matches(line.Text)) emit(link.Groups["target"].Value, line.File);
         })
-        .Reduce((target, sources) => string.Join(',', new SortedSet<string>(sources, StringComparer.Ordinal)));
+        .Reduce((target, sources) => string.Join(',', new SortedSet<string>(sources, StringComparer.Ordinal)))
+        .AsParallel();
 }

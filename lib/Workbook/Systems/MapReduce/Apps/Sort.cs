@@ -23,5 +23,6 @@ public static partial class Jobs
             })
             .PartitionBy((key, reducers) => KeyRanges.RangeOf(key, borders, reducers))
             .Identity() // The reduce function writes each line unchanged.
-            .WithoutKeys();
+            .WithoutKeys()
+            .AsParallel();
 }

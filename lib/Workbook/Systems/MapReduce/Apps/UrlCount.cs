@@ -15,5 +15,6 @@ public static partial class Jobs
             if (url is not null) emit(url, 1);
         })
         .Combine((a, b) => a + b)
-        .Reduce((url, counts) => counts.Sum());
+        .Reduce((url, counts) => counts.Sum())
+        .AsParallel();
 }

@@ -6,7 +6,7 @@ namespace Workbook.MapReduce;
 public abstract partial class Job
 {
     /// <summary>
-    /// Runs the job over files, on this machine's cores. The output folder appears only once it is
+    /// Runs the job over files, on this machine. The output folder appears only once it is
     /// complete; a job that fails, is canceled or is killed leaves no folder.
     /// </summary>
     /// <param name="files">
@@ -36,7 +36,7 @@ public abstract partial class Job
         return new RealRun(this, input, files, output, reducers, options ?? new()).Run();
     }
 
-    /// <summary>Runs the job over a file, a folder or a pattern, on this machine's cores.</summary>
+    /// <summary>Runs the job over a file, a folder or a pattern, on this machine.</summary>
     public JobResult Run(
         string path, string? output = null, int reducers = 8, RunOptions? options = null, string? encoding = null) =>
         Run([path], output, reducers, options, encoding);

@@ -66,7 +66,7 @@ public record JobResult(
             {Files.Count} output files in {Folder}
             {maps} map tasks: {Maps.BytesIn:N0} bytes, {Maps.RecordsIn:N0} lines in; {Maps.RecordsOut:N0} pairs, {Maps.BytesOut:N0} bytes out
             {Files.Count} reduce tasks: {Reduces.RecordsIn:N0} values of {Reduces.Keys:N0} keys in; {Reduces.RecordsOut:N0} lines, {Reduces.BytesOut:N0} bytes out
-            {Elapsed.TotalSeconds:0.00} s on {Workers} cores, {MegabytesPerSecond:0} MB/s
+            {Elapsed.TotalSeconds:0.00} s on {Words.Count(Workers, "core")}, {MegabytesPerSecond:0} MB/s
             """;
     }
 

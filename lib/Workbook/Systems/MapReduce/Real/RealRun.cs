@@ -30,7 +30,7 @@ internal sealed class RealRun
         _output = output;
         _reducers = reducers;
         _options = options;
-        _workers = options.Workers ?? AllCores.CountFor(job.Functions);
+        _workers = options.Workers ?? (job.IsParallel ? Environment.ProcessorCount : 1);
         _splitsByMap = InputFiles.PlanMapTasks(input, files, options.SplitSize, _workers);
         var inputBytes = _splitsByMap.Sum(splits => splits.Sum(split => split.Length));
         _progress = new JobProgress(

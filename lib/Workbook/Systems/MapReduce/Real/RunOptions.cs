@@ -4,8 +4,8 @@ namespace Workbook.MapReduce;
 public sealed record RunOptions
 {
     /// <summary>
-    /// The number of tasks that run at once. Null means one per core, or only one if a function of
-    /// the job changes a variable that the tasks share.
+    /// The number of tasks that run at once. Null means one, or one per core for a job that has
+    /// asked with <c>AsParallel</c>.
     /// </summary>
     public int? Workers { get; init; }
 

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Spark.Apps;
 
-/// <summary>Training points for logistic regression. Never change a point's array.</summary>
+/// <summary>Training points for logistic regression.</summary>
 public static class Points
 {
     /// <summary>

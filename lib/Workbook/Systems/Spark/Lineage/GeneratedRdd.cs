@@ -1,5 +1,6 @@
 using Workbook.Data;
 using Workbook.Spark.Scheduling;
+using Workbook.Spark.Storage;
 
 namespace Workbook.Spark.Lineage;
 
@@ -8,12 +9,10 @@ internal sealed class GeneratedRdd<T>(
     SparkContext context, string operation, int partitions, Func<int, IEnumerable<T>> generate, Func<int, long> bytesOf)
     : Rdd<T>(context, operation, partitions)
 {
-    internal override Delegate Function => generate;
-
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytesOf(partition);
-        return task.CreateScope(this, partition).Produce(() => generate(partition));
+        return RecordCopies<T>.Of(task.CreateScope(this, partition).Produce(() => generate(partition)));
     }
 
     internal override long SourceBytesOf(int partition) => bytesOf(partition);
@@ -29,7 +28,7 @@ internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int pa
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytesOf(partition);
-        return SliceOf(partition);
+        return RecordCopies<T>.Of(SliceOf(partition));
     }
 
     internal override long SourceBytesOf(int partition)

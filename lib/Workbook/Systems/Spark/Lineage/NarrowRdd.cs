@@ -21,8 +21,6 @@ internal sealed class NarrowRdd<T, TResult> : Rdd<TResult>
         if (keepsPartitioner) Partitioner = parent.Partitioner;
     }
 
-    internal override Delegate Function => _transform;
-
     internal override IEnumerable<TResult> Compute(int partition, TaskContext task)
     {
         var scope = task.CreateScope(this, partition);

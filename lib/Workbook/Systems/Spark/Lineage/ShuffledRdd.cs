@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Workbook.Spark.Scheduling;
 using Workbook.Spark.Shuffle;
+using Workbook.Spark.Storage;
 
 namespace Workbook.Spark.Lineage;
 
@@ -29,7 +30,8 @@ internal abstract class ShuffledRdd<TKey, TValue, TResult> : Rdd<(TKey Key, TRes
             task.Metrics.ShuffleRecordsRead += output.CountRecords(partition);
         }
 
-        return [.. outputs.Select(output => ((MapOutput<TKey, TValue>)output).BlockOf(partition))];
+        var blocks = outputs.Select(output => ((MapOutput<TKey, TValue>)output).BlockOf(partition));
+        return [.. blocks.Select(RecordCopies<(TKey Key, TValue Value)>.ToArray)];
     }
 }
 
@@ -45,8 +47,6 @@ internal sealed class RepartitionedRdd<TKey, TValue>(WideDependency<TKey, TValue
 internal sealed class CombinedRdd<TKey, TValue>(WideDependency<TKey, TValue> shuffle)
     : ShuffledRdd<TKey, TValue, TValue>(shuffle)
 {
-    internal override Delegate? Function => Shuffle.Reduce;
-
     internal override IEnumerable<(TKey Key, TValue Value)> Compute(int partition, TaskContext task)
     {
         var scope = task.CreateScope(this, partition);

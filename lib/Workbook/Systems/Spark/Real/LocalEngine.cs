@@ -22,12 +22,6 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
 
     public bool HasCheckpoint(Rdd rdd, int partition) => _executor.HasCheckpoint(rdd, partition);
 
-    private static IEnumerable<Delegate?> ListFunctions(SparkJob job, JobBoard board) => board.Stages
-        .SelectMany(stage => stage.WalkPipeline(isMaterialized: _ => false))
-        .Select(rdd => rdd.Function)
-        .Concat(board.Stages.Select(stage => stage.Shuffle?.Partitioner.Function))
-        .Append(job.Function);
-
     public (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job)
     {
         var start = _clock.Elapsed;
@@ -39,7 +33,8 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
             () => $"job {job.Number} ({job.Action}), tasks done: {run.Tasks.Count:N0}");
         try
         {
-            var maxThreads = context.Options.Threads ?? AllCores.CountFor(ListFunctions(job, board));
+            var usesAllCores = context.IsParallel || context.FirstOwnDataset is not null;
+            var maxThreads = context.Options.Threads ?? (usesAllCores ? Environment.ProcessorCount : 1);
             var maxTasksPerStage = board.Stages.Max(stage => stage.Partitions.Count);
             run.Run(threads: Math.Min(maxThreads, maxTasksPerStage));
         }
@@ -54,6 +49,12 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
         var report = new JobReport(job.Number, job.Action, job.Rdd, [.. stages], run.Tasks, start, _clock.Elapsed);
         return ([.. board.Results], report);
     }
+
+    /// <summary>Whether a stage may call a reader's functions, which expect one thread.</summary>
+    private bool MustTakeTurns(Stage stage) =>
+        context is { IsParallel: false, Options.Threads: null, FirstOwnDataset: { } firstOwn }
+        && (stage.Shuffle?.Partitioner is not (null or HashPartitioner)
+            || stage.WalkPipeline(isMaterialized: _ => false).Any(rdd => rdd.Id < firstOwn));
 
     /// <summary>
     /// Drops a job's map outputs. This is a separate method because the browser's runtime loses a
@@ -77,6 +78,7 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     private sealed class JobRun(LocalEngine engine, JobBoard board, CancellationToken cancel)
     {
         private readonly object _lock = new();
+        private readonly Lock _turn = new();
         private readonly List<TaskReport> _taskReports = [];
         private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         private Queue<StageTask> _readyTasks = [];
@@ -106,7 +108,11 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
         private void RunTasks(int worker, CancellationToken otherThreadFailure)
         {
             using var stopOnFailure = otherThreadFailure.Register(_stop.Cancel);
-            while (WaitForTask() is { } task) RunTask(task, $"thread {worker + 1}");
+            while (WaitForTask() is { } task)
+            {
+                using var turn = engine.MustTakeTurns(task.Stage) ? _turn.EnterScope() : default;
+                RunTask(task, $"thread {worker + 1}");
+            }
         }
 
         /// <summary>

@@ -15,9 +15,6 @@ internal abstract class SparkJob(string action, Rdd rdd, IReadOnlyList<int> part
     /// <summary>The partitions that are asked for.</summary>
     public IReadOnlyList<int> Partitions => partitions;
 
-    /// <summary>The function that turns a partition into its result.</summary>
-    public abstract Delegate Function { get; }
-
     public abstract object? Run(int partition, TaskContext task);
 
     /// <summary>
@@ -32,8 +29,6 @@ internal sealed class SparkJob<T, TResult>(
     : SparkJob(action, rdd, partitions)
 {
     private const int NullResultBytes = 64;
-
-    public override Delegate Function => body;
 
     public override object? Run(int partition, TaskContext task)
     {
