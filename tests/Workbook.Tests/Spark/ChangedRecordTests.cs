@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Workbook.Spark;
+using Workbook.Spark.Cluster;
 
 namespace Workbook.Tests.Spark;
 

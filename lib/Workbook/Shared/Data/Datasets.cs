@@ -29,19 +29,19 @@ public static class Datasets
 
     /// <summary>
     /// The 5,366 routes between 305 US airports in 2008, as CSV with the header
-    /// <c>origin,destination,count</c>. The source is npm's <c>vega-datasets</c>.
+    /// <c>origin,destination</c>. The source is npm's <c>vega-datasets</c>.
     /// </summary>
     /// <exception cref="IOException">The file could not be downloaded.</exception>
-    public static string UsFlights => PathOf(NpmFile.UsFlights);
+    public static string UsFlights => KeepTwoColumns(PathOf(NpmFile.UsFlights));
 
     /// <summary>
     /// <see cref="MobyDick"/> if it can be downloaded. Otherwise the cell says so, and gets the
     /// path <paramref name="sample"/>. A render then warns, and the next render tries again.
     /// </summary>
-    public static string MobyDickOr(string sample) => FetchOrUseSample(NpmFile.MobyDick, sample);
+    public static string MobyDickOr(string sample) => FetchOrUseSample(NpmFile.MobyDick, () => MobyDick, sample);
 
     /// <summary><see cref="UsFlights"/> or a sample, as in <see cref="MobyDickOr"/>.</summary>
-    public static string UsFlightsOr(string sample) => FetchOrUseSample(NpmFile.UsFlights, sample);
+    public static string UsFlightsOr(string sample) => FetchOrUseSample(NpmFile.UsFlights, () => UsFlights, sample);
 
     /// <summary>
     /// The path of one of the workbook's samples, wherever the notebook runs. For a file of your
@@ -99,17 +99,32 @@ public static class Datasets
             $"{file.Name} could not be downloaded: check your connection, or save {file.RemoteUrl} as {path}.");
     }
 
-    private static string FetchOrUseSample(NpmFile file, string sample)
+    private static string FetchOrUseSample(NpmFile file, Func<string> fetch, string sample)
     {
         try
         {
-            return PathOf(file);
+            return fetch();
         }
         catch (IOException)
         {
             Console.Error.WriteLine($"{file.Name} {NpmFile.SampleNotice} {sample} instead.");
             return sample;
         }
+    }
+
+    /// <summary>A copy of the routes without their counts, which could be weights.</summary>
+    private static string KeepTwoColumns(string file)
+    {
+        var text = string.Concat(File.ReadLines(file).Select(line => $"{line[..line.LastIndexOf(',')]}\n"));
+        var folder = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(file)!, "routes")).FullName;
+        var copy = Path.Combine(folder, Path.GetFileName(file));
+        if (File.Exists(copy) && File.ReadAllText(copy) == text) return copy;
+
+        // Another notebook may read the copy at any time, so it appears by one rename.
+        var draft = $"{copy}.{Guid.NewGuid():n}";
+        File.WriteAllText(draft, text);
+        BusyFiles.MoveFile(draft, copy);
+        return copy;
     }
 
     /// <summary>

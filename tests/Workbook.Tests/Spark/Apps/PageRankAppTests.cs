@@ -66,7 +66,7 @@ public sealed class PageRankAppTests
         var expected = File.ReadLines(OutsideData.PathOf($"answers/{graph}.ranks.tsv")).Select(line => line.Split('\t'))
             .ToDictionary(row => row[0], row => double.Parse(row[1], CultureInfo.InvariantCulture));
 
-        var ranking = PageRank.Run(EdgeList.Read(OutsideData.PathOf($"graphs/{graph}.{extension}")));
+        var ranking = PageRank.Run(EdgeList.Read(OutsideData.PathOf($"graphs/{graph}.{extension}"), weights: false));
 
         Assert.Equal(expected.Count, ranking.Ranks.Count);
         Assert.Equal(expected.Keys.Take(4), ranking.Top(4).Select(row => row.Page));

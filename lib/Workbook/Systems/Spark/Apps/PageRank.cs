@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Workbook.Draw;
 using Workbook.Spark.Apps.Edges;
 
@@ -9,7 +8,8 @@ namespace Workbook.Spark.Apps;
 /// to. A rank starts at 1, and then becomes 0.15 + 0.85 × the contributions that the page receives.
 /// </summary>
 /// <remarks>
-/// The ranks are those of networkx for a <c>DiGraph</c> without weights, times the number of pages.
+/// If the links have weights, each gets a share in proportion to its weight. The ranks are those
+/// of networkx, times the number of pages.
 /// Switch <see cref="PageRankRules.KeepAllMass"/> off for the short program of the lecture's notes.
 /// </remarks>
 public static class PageRank
@@ -38,9 +38,14 @@ public static class PageRank
         ArgumentNullException.ThrowIfNull(links);
         CheckIterations(iterations);
         spark ??= new SparkContext();
-        if (rules is null && spark.IsLocal) return RunBroadcastProgram(links, iterations, spark);
+        if (rules is null && spark.IsLocal)
+            return spark.RunOwnProgram(() => RunBroadcastProgram(links, iterations, spark));
 
-        var ranking = Run(spark.Parallelize(links.NumberedLinks), iterations, rules);
+        rules ??= PageRankRules.Default;
+        var ranking = links.ComputeFractions() is { } fractions
+            ? spark.RunOwnProgram(
+                () => RunJoins(LinkTable.OfFractions(links, fractions, spark, rules), iterations, rules))
+            : Run(spark.Parallelize(links.NumberedLinks), iterations, rules);
         var ranksByName = ranking.Result.Map(page => (links.Pages[page.Key], page.Value));
         return new(ranksByName, ranking.Iterations, $"{ranking.Description} {links.Description}");
     }
@@ -77,33 +82,8 @@ public static class PageRank
         ArgumentNullException.ThrowIfNull(links);
         rules ??= PageRankRules.Default;
         CheckIterations(iterations);
-        if (rules.CheckpointEvery < 0)
-            throw new SparkException(
-                $"CheckpointEvery cannot be {rules.CheckpointEvery}: 0 never writes a checkpoint.");
-
-        var table = BuildLinkTable(links, rules);
-        return rules.KeepAllMass
-            ? RunFullProgram(table, iterations, rules)
-            : RunShortProgram(table, iterations ?? ShortProgramRounds, rules, eachIteration);
-    }
-
-    /// <summary>
-    /// Each page divides its rank among its links. The result has the sum that each page receives.
-    /// </summary>
-    internal static Rdd<(TPage Key, double Value)> SumContributions<TPage>(
-        Rdd<(TPage Key, ImmutableArray<TPage> Value)> links,
-        Rdd<(TPage Key, double Value)> ranks,
-        Partitioner? partitioner = null)
-    {
-        var contributions = links.Join(ranks).Values().FlatMap<(TPage Key, double Value)>((page, emit) =>
-        {
-            var (targets, rank) = page;
-            var share = rank / targets.Length;
-            foreach (var target in targets) emit((target, share));
-        });
-        return partitioner is null
-            ? contributions.ReduceByKey((a, b) => a + b)
-            : contributions.ReduceByKey((a, b) => a + b, partitioner);
+        return links.Context.RunOwnProgram(
+            () => RunJoins(LinkTable.OfLinks(links, rules), iterations, rules, eachIteration));
     }
 
     /// <summary>A surfer follows a link 85% of the time, and else jumps to a random page.</summary>
@@ -114,15 +94,28 @@ public static class PageRank
         if (iterations < 0) throw new SparkException($"PageRank cannot run {iterations} rounds: ask for 0 or more.");
     }
 
-    private static Ranking<TPage> RunShortProgram<TPage>(
-        Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int iterations, PageRankRules rules, bool eachIteration)
+    /// <summary>Runs the paper's loop, which joins the links with the ranks.</summary>
+    private static Ranking<TPage> RunJoins<TPage, TLink>(
+        LinkTable<TPage, TLink> links, int? iterations, PageRankRules rules, bool eachIteration = false)
     {
-        var costs = new IterationLog(links.Context);
+        if (rules.CheckpointEvery < 0)
+            throw new SparkException(
+                $"CheckpointEvery cannot be {rules.CheckpointEvery}: 0 never writes a checkpoint.");
+
+        return rules.KeepAllMass
+            ? RunFullProgram(links, iterations, rules)
+            : RunShortProgram(links, iterations ?? ShortProgramRounds, rules, eachIteration);
+    }
+
+    private static Ranking<TPage> RunShortProgram<TPage, TLink>(
+        LinkTable<TPage, TLink> links, int iterations, PageRankRules rules, bool eachIteration)
+    {
+        var costs = new IterationLog(links.Rows.Context);
         using var progress = LongWork.ShowProgress(costs.DescribeProgress);
-        var ranks = links.MapValues(_ => 1.0);
+        var ranks = links.Rows.MapValues(_ => 1.0);
         for (var round = 1; round <= iterations; round++)
         {
-            ranks = SumContributions(links, ranks).MapValues(ComputeRank).Named($"ranks {round}");
+            ranks = links.SumContributions(ranks).MapValues(ComputeRank).Named($"ranks {round}");
             if (rules.IsCheckpointDue(round, iterations)) ranks.Checkpoint();
             if (!eachIteration) continue;
             _ = ranks.Cache().Count();
@@ -138,12 +131,12 @@ public static class PageRank
     /// Keeps a rank for every page. A page without links is called dangling, and its rank is spread
     /// over all pages. Each round's job adds up the dangling ranks, and finds the largest change.
     /// </summary>
-    private static Ranking<TPage> RunFullProgram<TPage>(
-        Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int? iterations, PageRankRules rules)
+    private static Ranking<TPage> RunFullProgram<TPage, TLink>(
+        LinkTable<TPage, TLink> links, int? iterations, PageRankRules rules)
     {
-        var costs = new IterationLog(links.Context);
+        var costs = new IterationLog(links.Rows.Context);
         using var progress = LongWork.ShowProgress(costs.DescribeProgress);
-        var pages = links.MapValues(targets => (Rank: 1.0, Change: 1.0, IsDangling: targets.IsEmpty));
+        var pages = links.Rows.MapValues(targets => (Rank: 1.0, Change: 1.0, IsDangling: targets.IsEmpty));
         var totals = ComputeTotals();
         var lastRound = iterations ?? MaxRounds;
         for (var round = 1; round <= lastRound; round++)
@@ -153,7 +146,7 @@ public static class PageRank
 
             var oldPages = pages;
             var danglingShare = totals.DanglingRank / totals.PageCount;
-            var contributions = SumContributions(links, oldPages.MapValues(page => page.Rank));
+            var contributions = links.SumContributions(oldPages.MapValues(page => page.Rank));
 
             // The outer join keeps the pages that receive nothing.
             pages = oldPages.LeftOuterJoin(contributions).MapValues(joinedValues =>
@@ -211,28 +204,5 @@ public static class PageRank
         return maxChange < Tolerance
             ? $"The ranks have settled after {rounds}, and their average is 1."
             : $"The ranks are still moving after {rounds}: leave out the number of iterations to let them settle.";
-    }
-
-    /// <summary>
-    /// Builds the table that every round joins with: each page with the pages it links to.
-    /// </summary>
-    private static Rdd<(TPage Key, ImmutableArray<TPage> Value)> BuildLinkTable<TPage>(
-        Rdd<(TPage From, TPage To)> links, PageRankRules rules)
-    {
-        var table = rules.KeepAllMass ? GroupLinksOfAllPages(links) : links.Distinct().GroupByKey();
-
-        // This Map changes nothing, but Spark must assume that it changes the keys. So Spark
-        // forgets how the table is partitioned, and has to shuffle it for each join.
-        if (!rules.CoPartition) table = table.Map(page => page);
-        _ = table.Named("links");
-        return rules.PersistLinks ? table.Cache() : table;
-    }
-
-    /// <summary>Groups the links by page. A page that is only linked to gets a row, too.</summary>
-    private static Rdd<(TPage Key, ImmutableArray<TPage> Value)> GroupLinksOfAllPages<TPage>(
-        Rdd<(TPage From, TPage To)> links)
-    {
-        var distinctTargets = links.Map(link => (Key: link.To, IsTarget: true)).ReduceByKey((first, _) => first);
-        return links.CoGroup(distinctTargets).MapValues(page => page.Left.Distinct().ToImmutableArray());
     }
 }

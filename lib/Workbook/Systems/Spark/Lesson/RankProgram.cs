@@ -108,7 +108,7 @@ internal sealed class RankProgram
         // The outer join gives a rank to a page that receives nothing. It also makes each task read
         // cached links. The driver prefers the worker that has those, so a partition stays on one
         // worker from round to round.
-        var contributions = PageRank.SumContributions(_links, Latest.Dataset, ByPage);
+        var contributions = LinkTable.OfRows(_links).SumContributions(Latest.Dataset, ByPage);
         var ranks = _links.LeftOuterJoin(contributions)
             .MapValues(page => PageRank.ComputeRank(receivedRank: page.Right))
             .WithCostPerRecord(TimePerPage)

@@ -29,6 +29,9 @@ public static class RealSpark
             return Table.Of("This comparison needs a real Spark", steps, ("what to do", step => step));
         }
 
+        if (links.Weights is not null)
+            throw new SparkException("The program for Apache Spark knows no weights: pass weights: false to EdgeList.");
+
         var (version, realRanks) = ComputeRanks(master, program, links);
         var ourRanks = PageRank.Run(links).Result.CollectAsMap();
         var rows = ourRanks.Keys.Union(realRanks.Keys)

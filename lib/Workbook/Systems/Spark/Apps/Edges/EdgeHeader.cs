@@ -17,6 +17,9 @@ internal static class EdgeHeader
     /// <summary>Columns such as ValidFrom and ValidTo hold no pages.</summary>
     private static readonly Regex PeriodOfTime = new("date|time|year|valid");
 
+    /// <summary>pandas calls a column of row numbers "Unnamed: 0".</summary>
+    private static readonly Regex IdName = new(@"^(?i:id|index|unnamed: 0)$|[-_ .:](?i:id)$|[a-z]I[dD]$");
+
     private static readonly Regex Time = new(@"^((19|20)\d\d$|\d+[-/:]\d[-+.:/ \dTZ]*$|\d\d?\.\d\d?\.\d{4})");
 
     private static readonly Regex Numeric = new(@"^[-+.]*\d[-+.,:/ \deETZ]*$");
@@ -72,8 +75,8 @@ internal static class EdgeHeader
         return [.. (exactPairs.Count > 0 ? exactPairs : otherPairs).Distinct()];
     }
 
-    public static bool IsWeight(string name) =>
-        Simplify(name) is var word && (word is "w" or "wt" || word.Contains("weight", StringComparison.Ordinal));
+    /// <summary>Whether a column's name says that it numbers rows or pages.</summary>
+    public static bool IsId(string name) => IdName.IsMatch(name);
 
     /// <summary>Whether a field is a number, a date or a time.</summary>
     public static bool IsNumeric(string field) => Numeric.IsMatch(field);

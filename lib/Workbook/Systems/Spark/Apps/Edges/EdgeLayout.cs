@@ -46,12 +46,18 @@ internal sealed class EdgeLayout
         Names = HasHeader && FirstRow.Length >= Width ? FirstRow : [];
         var namedEnds = EdgeHeader.FindEnds(Names);
         if (Width > 3) namedEnds.RemoveAll(ends => HoldsTimes(rowsBelow, ends.From) && HoldsTimes(rowsBelow, ends.To));
+        Weight = options.Weights?.Number - 1 ?? FindColumn(options.WeightName);
+        if (Weight is { } weight && ListOtherColumns(weight) is [var left, var right] && namedEnds.Count == 0)
+            namedEnds.Add((left, right));
         HasKnownEnds = options.Columns is not null || namedEnds.Count == 1 || Width == 2;
         (From, To) = options.Columns is { } columns ? (columns.From - 1, columns.To - 1)
             : namedEnds.Count > 0 ? namedEnds[0]
             : Width == 2 ? (0, 1)
             : ColumnSuggestion.Find(ReadSample(ColumnSuggestion.SampleRows)[(HasHeader ? 1 : 0)..], Width)
                 ?? throw CreateWideTableError();
+
+        // A graph may have a page named "weight", or a column of pages with that name.
+        if (options.Weights is null && (Weight == From || Weight == To)) Weight = null;
     }
 
     public EdgeFile File { get; }
@@ -84,13 +90,18 @@ internal sealed class EdgeLayout
     /// <summary>The column of the page that it links to.</summary>
     public int To { get; }
 
-    /// <summary>The option that names <see cref="From"/> and <see cref="To"/>.</summary>
-    public string ColumnsOption => $"columns: ({From + 1}, {To + 1})";
+    /// <summary>The column of the link's weight, if it has one.</summary>
+    public int? Weight { get; }
+
+    /// <summary>The options that name these columns.</summary>
+    public string ColumnsOption => $"columns: ({From + 1}, {To + 1}){WeightsOption}";
+
+    private string WeightsOption => Weight is { } weight ? $", weights: {weight + 1}" : "";
 
     /// <summary>The layout of a file, or null if it has no rows.</summary>
     public static EdgeLayout? Find(EdgeFile file, EdgeOptions options)
     {
-        var lines = file.Lines
+        var lines = file.ReadLines()
             .Select((bytes, index) => (Line: index + 1, Bytes: bytes))
             .Where(line => line.Bytes.Span.ContainsAnyExcept(" \t,;\""u8))
             .Where(line => line.Line == 1 || !EdgeRows.IsComment(Csv.Trim(line.Bytes).Span, options))
@@ -130,11 +141,13 @@ internal sealed class EdgeLayout
             + $"{(HasHeader ? "header" : "link")}. Each link goes from {NameOf(From)} to {NameOf(To)}{andBack}.";
         if (Titles.Count > 0) description += $" We leave out {Words.Count(Titles.Count, "line")} above the header.";
 
-        var ignoredColumns = Enumerable.Range(0, Width).Except([From, To]).Select(NameOf).ToList();
-        if (ignoredColumns.Count > 0)
-            description += $" Links have no weights, so we don't use {Words.List(ignoredColumns)}.";
-        return description;
+        if (Weight is { } weight) description += $" The weights are in {NameOf(weight)}.";
+
+        var ignoredColumns = ListOtherColumns(From, To, Weight ?? From).ConvertAll(NameOf);
+        return ignoredColumns.Count > 0 ? $"{description} We don't use {Words.List(ignoredColumns)}." : description;
     }
+
+    public List<int> ListOtherColumns(params int[] columns) => [.. Enumerable.Range(0, Width).Except(columns)];
 
     public string NameOf(int column) =>
         Names.ElementAtOrDefault(column) is { Length: > 0 } name ? $"'{name}'" : $"column {column + 1}";
@@ -179,6 +192,12 @@ internal sealed class EdgeLayout
 
     private static int CountColumns(string[] row) => Array.FindLastIndex(row, field => field.Length > 0) + 1;
 
+    private int? FindColumn(string? name)
+    {
+        var column = Array.FindIndex(Names, own => own.Equals(name, StringComparison.OrdinalIgnoreCase));
+        return column < 0 ? null : column;
+    }
+
     private List<string[]> ReadSample(int count)
     {
         List<string[]> sample = [];
@@ -190,5 +209,5 @@ internal sealed class EdgeLayout
     private SparkException CreateWideTableError() => new(
         $"{File.Name} has {Width} columns from line {FirstLine} on, as in {EdgeDoubts.Quote(FirstRow, Separator)}, "
         + "and no header says which columns hold a link: pass their two numbers, counted from 1, to EdgeList "
-        + "as columns: (from, to). We don't use weights or other columns.");
+        + "as columns: (from, to), and the number of any column with weights as weights:.");
 }

@@ -11,11 +11,11 @@ namespace Workbook.Spark.Apps.Edges;
 /// Collects the links of an <see cref="EdgeList"/>, file by file, by the grammar in Spark's README.
 /// Almost any text can be misread as a graph, so a doubt that no option has settled is a refusal.
 /// </summary>
-internal sealed class EdgeReader(EdgeOptions options)
+internal sealed class EdgeReader(EdgeOptions options, EdgeDoubts doubts)
 {
     private readonly LinkCollector _links = new();
     private readonly List<EdgeLayout> _layouts = [];
-    private readonly EdgeDoubts _doubts = new();
+    private readonly EdgeWeights _weights = new(options, doubts);
 
     /// <summary>The links whose own rows call them undirected. If there are any, the others are directed.</summary>
     private readonly HashSet<int> _undirectedLinks = [];
@@ -27,15 +27,15 @@ internal sealed class EdgeReader(EdgeOptions options)
     private (EdgeFile File, int Line, string Text)? _hashtag;
 
     /// <summary>Reads one file or more.</summary>
-    public static EdgeList Read(IEnumerable<(string File, IEnumerable<ByteString> Lines)> input, EdgeOptions options)
+    public static EdgeList Read(IEnumerable<EdgeFile> input, EdgeOptions options)
     {
-        var files = input.Select(file => new EdgeFile(file.File, file.Lines)).ToList();
+        var files = input.ToList();
         var otherFiles = files.Count > 1 ? $" (with {Words.Count(files.Count - 1, "other file")})" : "";
         var path = files[0].Name + otherFiles;
         if (options.Columns is (int from, int to) && (from < 1 || to < 1 || from == to))
             throw new SparkException($"{path} has no columns ({from}, {to}): name two columns, counted from 1.");
 
-        var reader = new EdgeReader(options);
+        var reader = new EdgeReader(options, new EdgeDoubts());
         using var progress = LongWork.ShowProgress(() => $"{reader._links.Count:N0} links read");
         foreach (var file in files)
         {
@@ -52,7 +52,8 @@ internal sealed class EdgeReader(EdgeOptions options)
                 + "name one file, or use a pattern such as edges*.csv.");
         _layouts.Add(layout);
 
-        if (options.Columns is null) CheckColumns(layout);
+        if (!layout.HasKnownEnds && layout.Separator != EdgeSeparators.Arrow) DoubtColumns(layout);
+        _weights.BeginFile(layout);
         foreach (var (line, title) in layout.Titles) CheckRemark(layout, line, title);
 
         using var rows = layout.OpenRows((line, text) => NoteComment(layout, line, text));
@@ -67,12 +68,12 @@ internal sealed class EdgeReader(EdgeOptions options)
         // A file that was joined from several repeats its header. But numbers may be a link.
         var skipsHeader = layout.HasHeader && !EdgeHeader.IsNumeric(layout.FirstRow[0]);
         var header = skipsHeader ? Array.ConvertAll(layout.FirstRow, ByteString.From) : [];
-        var lastEnd = Math.Max(layout.From, layout.To);
+        var lastColumn = Math.Max(Math.Max(layout.From, layout.To), layout.Weight ?? 0);
         while (rows.MoveNext())
         {
             var fields = CollectionsMarshal.AsSpan(rows.Fields);
             if (fields.Length == header.Length && fields[0] == header[0] && fields.SequenceEqual(header)) continue;
-            if (fields.Length != layout.Width || fields.Length <= lastEnd) CheckWidth(layout, rows);
+            if (fields.Length != layout.Width || fields.Length <= lastColumn) CheckWidth(layout, rows, lastColumn);
             if (fields.Length > 2 || rows.Attributes is not null) CheckOtherFields(layout, rows);
 
             var (from, to) = (fields[layout.From], fields[layout.To]);
@@ -86,34 +87,24 @@ internal sealed class EdgeReader(EdgeOptions options)
         }
     }
 
-    private void CheckColumns(EdgeLayout layout)
+    private void DoubtColumns(EdgeLayout layout)
     {
-        if (layout.Separator == EdgeSeparators.Arrow) return;
-        if (!layout.HasKnownEnds)
-        {
-            _doubts.Add("columns", layout.File,
-                $"has {layout.Width} columns from line {layout.FirstLine} on, as in "
-                + $"{EdgeDoubts.Quote(layout.FirstRow, layout.Separator)}, and no header says which columns hold a "
-                + $"link: if each row is one link from {layout.NameOf(layout.From)} to {layout.NameOf(layout.To)}, "
-                + $"pass {layout.ColumnsOption} to EdgeList (we don't use weights or other columns), and if it is "
-                + $"an adjacency list or matrix, {EdgeDoubts.FormatAdvice}");
-        }
-        else if (layout.Width > 2 && layout.Names.Any(EdgeHeader.IsWeight))
-        {
-            DoubtWeights(layout, layout.FirstLine);
-        }
+        var weights = layout.Weight is not null ? ""
+            : $" (and weights: {layout.ListOtherColumns(layout.From, layout.To)[0] + 1} if that column has weights)";
+        doubts.Add("columns", layout.File,
+            $"has {layout.Width} columns from line {layout.FirstLine} on, as in "
+            + $"{EdgeDoubts.Quote(layout.FirstRow, layout.Separator)}, and no header says which columns hold a "
+            + $"link: if each row is one link from {layout.NameOf(layout.From)} to {layout.NameOf(layout.To)}, "
+            + $"pass {layout.ColumnsOption} to EdgeList{weights}, and if it is "
+            + $"an adjacency list or matrix, {EdgeDoubts.FormatAdvice}");
     }
 
-    private void DoubtWeights(EdgeLayout layout, int line) => _doubts.Add("columns", layout.File,
-        $"has weights in line {line}, and we don't use weights: pass {layout.ColumnsOption} to EdgeList "
-        + "to let every link count the same");
-
-    private void CheckWidth(EdgeLayout layout, EdgeRows rows)
+    private void CheckWidth(EdgeLayout layout, EdgeRows rows, int lastColumn)
     {
         var count = rows.Fields.Count;
-        if (count <= Math.Max(layout.From, layout.To))
+        if (count <= lastColumn)
             throw RefuseRow(layout, rows, $"only {Words.Count(count, "column")}",
-                "put # before that line if it is no link, or pass EdgeList the right separator: and columns:");
+                "put # before that line if it is no link, or pass EdgeList the right separator:, columns: or weights:");
 
         var hasEmptyEnd = count > layout.Width && rows.Fields.Skip(layout.Width).All(field => field.Length == 0);
         var mayVary = !layout.HasHeader && (options.Columns is not null || !layout.HasKnownEnds);
@@ -130,8 +121,7 @@ internal sealed class EdgeReader(EdgeOptions options)
             throw RefuseRow(layout, rows, "several arrows", "give each link its own line");
 
         _hasAttributes |= rows.Attributes is not null;
-        var hasWeight = rows.Attributes?.Contains("weight", StringComparison.OrdinalIgnoreCase) == true;
-        if (hasWeight && options.Columns is null && !_doubts.Has("columns")) DoubtWeights(layout, rows.Line);
+        _weights.ReadRow(layout, rows, link: _links.Count);
 
         // Gephi has a column for the type of each link, and DOT writes "a -- b".
         for (var column = 0; column < rows.Fields.Count; column++)
@@ -166,8 +156,8 @@ internal sealed class EdgeReader(EdgeOptions options)
 
     private void DoubtDirection(EdgeLayout layout, int line)
     {
-        if (options.Undirected is not null || _doubts.Has("undirected")) return;
-        _doubts.Add("undirected", layout.File,
+        if (options.Undirected is not null || doubts.Has("undirected")) return;
+        doubts.Add("undirected", layout.File,
             $"calls its graph undirected in line {line}: pass undirected: true to EdgeList to follow such links "
             + "both ways, or false to follow them only as they are written");
     }
@@ -175,12 +165,12 @@ internal sealed class EdgeReader(EdgeOptions options)
     private void DoubtHashtag()
     {
         var (file, line, text) = _hashtag!.Value;
-        _doubts.Add("comments", file, $"has {EdgeDoubts.Quote(text)} in line {line}, which may be a comment or a "
+        doubts.Add("comments", file, $"has {EdgeDoubts.Quote(text)} in line {line}, which may be a comment or a "
             + "link: pass comments: true or comments: false to EdgeList");
     }
 
     private SparkException RefuseRow(EdgeLayout layout, EdgeRows rows, string problem, string advice) =>
-        _doubts.Refuse(layout.File,
+        doubts.Refuse(layout.File,
             $"has {problem} in line {rows.Line}, {EdgeDoubts.Quote([.. rows.Fields], layout.Separator)}: {advice}");
 
     /// <summary>Checks the graph as a whole, and returns it.</summary>
@@ -192,23 +182,36 @@ internal sealed class EdgeReader(EdgeOptions options)
 
         var (pages, links) = _links.ToGraph();
         if (_hashtag is { Text: [var sign, ..] } && pages.Any(page => page.StartsWith(sign))) DoubtHashtag();
-        var graph = new GraphCheck(_layouts, pages, links, options, _doubts);
-        graph.Run();
-        if (_layouts[0] is var first && (first.HasHeader || _doubts.Has("header")))
+        var weights = _weights.Finish(_layouts[0].File, links.Count);
+        var graph = new GraphCheck(_layouts, pages, links, options, doubts);
+        graph.Run(hasWeightAttributes: _weights.UsesAttributes);
+        if (_layouts[0] is var first && (first.HasHeader || doubts.Has("header")))
             CheckRemark(first, first.FirstLine, string.Join(' ', first.FirstRow));
-        _doubts.ThrowIfAny();
+        doubts.ThrowIfAny();
 
         var description = $"{Path.GetFileName(path)} has {Words.Count(links.Count, "link")}";
         if (_commentCount > 0) description += $" and {Words.Count(_commentCount, "comment")}";
         description += $". {_layouts[0].Describe()}";
-        if (_hasAttributes) description += " The attributes in braces are ignored.";
+        if (_weights.UsesAttributes) description += $" The weights are the attribute '{options.WeightName}'.";
+        else if (_hasAttributes) description += " The attributes in braces are ignored.";
         if (_firstJoinedLine is { } line)
             description += $" Quotes join several lines into one row, first in line {line}.";
         description += graph.Describe();
 
-        if (options.Undirected == true)
-            links.AddRange([.. links.Where((_, index) => !IsOneWay(index)).Select(link => (link.To, link.From))]);
-        return new(pages, links, description);
+        if (options.Undirected == true) AddLinksBack(links, weights);
+        return new(pages, links, weights, description);
+    }
+
+    /// <summary>A page's link to itself has no way back, which would double its weight.</summary>
+    private void AddLinksBack(List<(int From, int To)> links, List<double>? weights)
+    {
+        foreach (var link in Enumerable.Range(0, links.Count))
+        {
+            var (from, to) = links[link];
+            if (from == to || IsOneWay(link)) continue;
+            links.Add((to, from));
+            weights?.Add(weights[link]);
+        }
 
         bool IsOneWay(int link) => _undirectedLinks.Count > 0 && !_undirectedLinks.Contains(link);
     }

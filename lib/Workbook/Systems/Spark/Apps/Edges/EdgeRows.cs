@@ -5,7 +5,9 @@ using Workbook.Data;
 namespace Workbook.Spark.Apps.Edges;
 
 /// <summary>One file of an edge list. Its first lines are read several times.</summary>
-internal sealed record EdgeFile(string Name, IEnumerable<ByteString> Lines);
+/// <param name="Name">The file's name in errors.</param>
+/// <param name="ReadLines">A function, because a stored sequence would keep its buffer.</param>
+internal sealed record EdgeFile(string Name, Func<IEnumerable<ByteString>> ReadLines);
 
 /// <summary>Cuts a file into rows of fields, and passes over empty rows and comments.</summary>
 /// <param name="file">The file.</param>
@@ -19,7 +21,7 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
     private const string BalancedParentheses = @"^([^()]|\([^()]*\))+$";
     private const string TrailingAttributes = @"(?<=\S)[ \t,;]\{('.*)?\}$";
 
-    private readonly IEnumerator<ByteString> _lines = file.Lines.GetEnumerator();
+    private readonly IEnumerator<ByteString> _lines = file.ReadLines().GetEnumerator();
     private int _linesRead;
 
     /// <summary>The row's fields. The next row overwrites the list, and the bytes of its fields.</summary>
