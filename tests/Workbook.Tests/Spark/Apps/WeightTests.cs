@@ -25,6 +25,7 @@ public sealed class WeightTests
     [InlineData("source;target;w\na;b;0,5", "weights: 3")]
     [InlineData("a b {'count': 2}\nb a {}", "weights: \"count\"")]
     [InlineData("1 2 9\n2 1 8", "weights: 3")]
+    [InlineData("i,j,kind,n\n1,2,x,7\n2,1,y,8", "weights: 4")]
     [InlineData("i,j,kind,weight\n1,2,x,7\n2,1,y,8", "columns: (1, 2), weights: 4")]
     [InlineData("from,to,weight\na,NA,1\nb,a,2", "columns: (1, 2), weights: 3")]
     [InlineData("from,to,weight\na,b,1\nb,a,-1", "line 3")]

@@ -149,6 +149,14 @@ internal sealed class EdgeLayout
 
     public List<int> ListOtherColumns(params int[] columns) => [.. Enumerable.Range(0, Width).Except(columns)];
 
+    /// <summary>The first other column with numbers. It is only good for advice.</summary>
+    public int? SuggestWeight()
+    {
+        var rows = ReadSample(SampleLines)[(HasHeader ? 1 : 0)..];
+        return ListOtherColumns(From, To).Cast<int?>().FirstOrDefault(
+            column => rows.Exists(row => EdgeHeader.IsNumeric(row.ElementAtOrDefault(column!.Value) ?? "")));
+    }
+
     public string NameOf(int column) =>
         Names.ElementAtOrDefault(column) is { Length: > 0 } name ? $"'{name}'" : $"column {column + 1}";
 

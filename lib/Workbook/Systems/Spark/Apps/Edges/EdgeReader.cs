@@ -89,8 +89,9 @@ internal sealed class EdgeReader(EdgeOptions options, EdgeDoubts doubts)
 
     private void DoubtColumns(EdgeLayout layout)
     {
-        var weights = layout.Weight is not null ? ""
-            : $" (and weights: {layout.ListOtherColumns(layout.From, layout.To)[0] + 1} if that column has weights)";
+        var weights = layout.Weight is null && layout.SuggestWeight() is { } column
+            ? $" (and weights: {column + 1} if that column has weights)"
+            : "";
         doubts.Add("columns", layout.File,
             $"has {layout.Width} columns from line {layout.FirstLine} on, as in "
             + $"{EdgeDoubts.Quote(layout.FirstRow, layout.Separator)}, and no header says which columns hold a "
