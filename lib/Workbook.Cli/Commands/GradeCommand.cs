@@ -159,7 +159,7 @@ internal sealed class GradeCommand
         }
         catch (Exception error)
             when (error is CommandException or NotebookException or SubmissionException or IOException
-                or UnauthorizedAccessException or InvalidDataException)
+                or UnauthorizedAccessException or InvalidDataException or ProcessKilledException)
         {
             await Console.Error.WriteLineAsync(error.Message);
             return ExitCodes.CannotRun;

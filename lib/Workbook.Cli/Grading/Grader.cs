@@ -33,13 +33,14 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCach
         var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = stop };
         await Parallel.ForAsync(0, share.Count, options, async (index, cancellation) =>
         {
-            results[index] = await GradeAsync(share[index], cancellation);
+            results[index] = await GradeOrSkipAsync(share[index], cancellation);
             onResult(results[index]);
         });
         return new ShardFile(shard, settings, fingerprint, results);
     }
 
     /// <summary>Grades one submission. Whatever it does, it gets a row of the table.</summary>
+    /// <exception cref="ProcessKilledException">The machine has prevented a result.</exception>
     public async Task<StudentResult> GradeAsync(Submission submission, CancellationToken stop)
     {
         string[] notes = submission.Note is { } note ? [note] : [];
@@ -53,7 +54,7 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCach
                 result = await GradePartsAsync(request, stop);
                 // Ctrl-C also reaches the processes, and their deaths must not count.
                 stop.ThrowIfCancellationRequested();
-                if (!result.HasProcessDied) cache?.Save(request, result);
+                cache?.Save(request, result);
             }
 
             if (work.EncodingProblem is { } encodingProblem) result = BlameEncoding(result, encodingProblem);
@@ -65,6 +66,18 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCach
         {
             var result = new WorkResult(Tests: [], Rule: null, error.Message, notes) { IsUngraded = error.IsUngraded };
             return new(submission.Student, result);
+        }
+    }
+
+    private async Task<StudentResult> GradeOrSkipAsync(Submission submission, CancellationToken stop)
+    {
+        try
+        {
+            return await GradeAsync(submission, stop);
+        }
+        catch (ProcessKilledException error)
+        {
+            return new(submission.Student, new(Tests: [], Rule: null, error.Message, Notes: []) { IsUngraded = true });
         }
     }
 
@@ -106,19 +119,15 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCach
         var problems = results.Select(result => result.Problem).OfType<string>().Distinct().ToList();
         var problem = problems.Count > 0 ? string.Join(' ', problems) : null;
         var notes = results.SelectMany(result => result.Notes).Distinct().ToList();
-        return new(tests, firstRule, problem, notes)
-        {
-            HasProcessDied = results.Any(result => result.HasProcessDied),
-            HasCompileError = results.Any(result => result.HasCompileError),
-        };
+        var hasCompileError = results.Any(result => result.HasCompileError);
+        return new(tests, firstRule, problem, notes) { HasCompileError = hasCompileError };
     }
 
     /// <summary>The copy that passes the most tests counts. In a tie, the first one does.</summary>
     private async Task<WorkResult> GradeBestCopyAsync(GradeRequest request, CancellationToken stop)
     {
-        var (best, copies) = await SubmissionProcess.GradeAsync(request, scoreToBeat: -1, sandbox, stop);
+        var (best, copies) = await GradeCopyAsync(request, scoreToBeat: -1, stop);
         var bestIndex = 0;
-        var hasProcessDied = best.HasProcessDied;
         var hasCompileError = best.HasCompileError;
         var firstProblem = best.Problem;
         var testCount = request.Settings.ListTests().Count();
@@ -129,8 +138,7 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCach
             if (scoreToBeat >= testCount) break;
 
             var copyRequest = request with { Copy = copy };
-            var (result, _) = await SubmissionProcess.GradeAsync(copyRequest, scoreToBeat, sandbox, stop);
-            hasProcessDied |= result.HasProcessDied;
+            var (result, _) = await GradeCopyAsync(copyRequest, scoreToBeat, stop);
             hasCompileError |= result.HasCompileError;
             if (result.CountPassedTests(settings) > scoreToBeat)
             {
@@ -147,7 +155,21 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, ResultCach
         List<string> notes = [choice];
         if (bestIndex > 0 && firstProblem is not null) notes.Add($"About the one in {copies[0]}: {firstProblem}");
         notes.AddRange(best.Notes);
-        return best with { Notes = notes, HasProcessDied = hasProcessDied, HasCompileError = hasCompileError };
+        return best with { Notes = notes, HasCompileError = hasCompileError };
+    }
+
+    /// <summary>A process that the machine has killed gets a second attempt.</summary>
+    private async Task<(WorkResult Result, IReadOnlyList<string> Copies)> GradeCopyAsync(
+        GradeRequest request, int scoreToBeat, CancellationToken stop)
+    {
+        try
+        {
+            return await SubmissionProcess.GradeAsync(request, scoreToBeat, sandbox, stop);
+        }
+        catch (ProcessKilledException)
+        {
+            return await SubmissionProcess.GradeAsync(request, scoreToBeat, sandbox, stop);
+        }
     }
 
     /// <summary>

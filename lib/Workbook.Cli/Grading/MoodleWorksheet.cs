@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ADRaffy.ENSNormalize;
 using Workbook.Data;
 using Workbook.Kernel.Notebooks;
 using Workbook.Kernel.Running;
@@ -11,7 +12,8 @@ namespace Workbook.Cli.Grading;
 /// Its headers are in the instructor's language, so the columns are found by their order, which is
 /// fixed in Moodle's <c>mod/assign/gradingtable.php</c>. The first column has the participant's id,
 /// and the second has the name unless grading is anonymous. The team comes later, and then the
-/// grade, directly before the maximum grade.
+/// grade, directly before the maximum grade. The dates of the submission and of the grade follow,
+/// and all comments come after those.
 /// </remarks>
 internal sealed partial class MoodleWorksheet
 {
@@ -22,9 +24,13 @@ internal sealed partial class MoodleWorksheet
     /// <summary>The id, the grade and its maximum are never the only columns.</summary>
     private const int MinSeparators = 3;
 
+    private const int MaxDateColumns = 2;
+    private const string NoDate = "-";
+
     private readonly string[] _header;
     private readonly List<string[]> _rows;
     private readonly int _gradeColumn;
+    private readonly List<int> _dateColumns;
 
     private MoodleWorksheet(string name, string[] header, List<string[]> rows)
     {
@@ -40,6 +46,9 @@ internal sealed partial class MoodleWorksheet
             throw CreateError(name, "no column of numbers is followed by one with the same maximum grade in each row");
 
         MaxGrade = ParseNumber(rows[0][_gradeColumn + 1])!.Value;
+        _dateColumns = [.. Enumerable.Range(0, header.Length).Where(IsDateColumn).Take(MaxDateColumns)];
+        if (_dateColumns.Count == 0)
+            throw CreateError(name, "no column after the maximum grade has a date or a dash in each row");
     }
 
     internal decimal MaxGrade { get; }
@@ -113,21 +122,27 @@ internal sealed partial class MoodleWorksheet
             .ToLookup(claims => claims.Single().Student, claims => claims.Key);
     }
 
-    /// <summary>The worksheet with these grades. All other rows keep theirs.</summary>
+    /// <summary>
+    /// The worksheet with only these grades, and without comments. Moodle leaves alone whatever is
+    /// missing, while a copy could overwrite a newer grade, or a comment with its links.
+    /// </summary>
     internal string Fill(IReadOnlyDictionary<int, string> gradesByRow)
     {
-        var columns = Enumerable.Range(0, _header.Length).Where(column => !WouldChangeFeedback(column)).ToList();
+        int[] columns = [.. Enumerable.Range(0, _gradeColumn + 2), .. _dateColumns];
         var rows = _rows.Select((row, index) => columns.Select(column =>
-            column == _gradeColumn ? gradesByRow.GetValueOrDefault(index, row[column]) : row[column]));
+            column == _gradeColumn ? gradesByRow.GetValueOrDefault(index, "") : row[column]));
         return CsvText.ByteOrderMark + CsvText.Format(rows.Prepend(columns.Select(column => _header[column])));
     }
 
-    /// <summary>
-    /// Moodle would import the apostrophe that keeps a comment from becoming a formula. If the
-    /// column is missing, Moodle keeps the comments that it has.
-    /// </summary>
-    private bool WouldChangeFeedback(int column) =>
-        column > _gradeColumn && _rows.Any(row => CsvText.EscapeFormulas(row[column]) != row[column]);
+    /// <summary>Whether the row's grade has a date, in another language than English.</summary>
+    internal bool HasForeignDate(int row)
+    {
+        var date = _rows[row][_dateColumns[^1]];
+        return date != NoDate && !DateTime.TryParse(date, CultureInfo.InvariantCulture, out _);
+    }
+
+    private bool IsDateColumn(int column) =>
+        column > _gradeColumn && _rows.All(row => row[column] == NoDate || DatePattern().IsMatch(row[column]));
 
     /// <summary>The maximum is one number in all rows, and words such as "Yes" follow it.</summary>
     private bool IsGradeColumn(int column)
@@ -201,7 +216,9 @@ internal sealed partial class MoodleWorksheet
         return isNumber ? number : null;
     }
 
-    private static string SimplifyName(string name) => DroppedCharacterPattern().Replace(name, "");
+    /// <summary>A Mac writes the accents in a folder's name as separate characters.</summary>
+    private static string SimplifyName(string name) =>
+        DroppedCharacterPattern().Replace(ENSNormalize.NF.NFC(name), "");
 
     private static CommandException CreateError(string name, string reason) => new(SubmissionProcess.ToSafeLine(
         $"{name} can't be used as Moodle's grading worksheet, because {reason}; name the file as Moodle wrote it."));
@@ -211,8 +228,12 @@ internal sealed partial class MoodleWorksheet
     private static partial Regex IdPattern();
 
     /// <summary>The characters that Moodle drops or changes in a folder's name.</summary>
-    [GeneratedRegex("""amp;|[\s_&<>"'`|:\\/]""")]
+    [GeneratedRegex("""amp;|[\s_&<>"'`|:\\/?*]""")]
     private static partial Regex DroppedCharacterPattern();
+
+    /// <summary>A day, a year, an hour and a minute, with a few words in any language.</summary>
+    [GeneratedRegex(@"^\D{0,30}(?>\d{1,4}\D{0,30}){4,6}$")]
+    private static partial Regex DatePattern();
 
     [GeneratedRegex(@"(?<=\n|\r(?!\n))")]
     private static partial Regex LineEndPattern();

@@ -52,16 +52,10 @@ internal sealed record GradeReport(
 internal sealed record WorkResult(
     IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem, IReadOnlyList<string> Notes)
 {
-    /// <summary>
-    /// Whether a process died. A signal that stops the grader may have hit it first, so the next
-    /// run must try again.
-    /// </summary>
-    internal bool HasProcessDied { get; init; }
-
     /// <summary>Whether some copy of a graded class was not found, or did not compile.</summary>
     public bool HasCompileError { get; init; }
 
-    /// <summary>Whether the work has no grade, not even 0, because it was not decoded.</summary>
+    /// <summary>Whether the work has no grade, not even 0, through no fault of its own.</summary>
     public bool IsUngraded { get; init; }
 
     /// <summary>The number of tests that passed from every seed.</summary>

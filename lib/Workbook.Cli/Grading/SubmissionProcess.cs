@@ -14,6 +14,10 @@ internal sealed class SubmissionProcess : IAsyncDisposable
 {
     private const int MaxPrograms = 16;
     private const int MaxLineLength = 400;
+
+    /// <summary>128 plus SIGSEGV, as after a stack overflow in native code.</summary>
+    private const int InvalidAccessExitCode = 139;
+
     private const string TamperingMessage =
         "The submission wrote into the grader's own reports, so none of its results count.";
 
@@ -34,7 +38,6 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     private readonly NativeOutput _errors;
     private readonly RunLimits _limits;
     private readonly CancellationToken _limitExceeded;
-    private bool _hasDied;
 
     private SubmissionProcess(Sandbox sandbox, GradeRequest request, CancellationToken stop)
     {
@@ -60,6 +63,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     /// <param name="sandbox">Starts the process.</param>
     /// <param name="stop">Ends the process.</param>
     /// <returns>The result, and the places of all copies.</returns>
+    /// <exception cref="ProcessKilledException">The submission is not to blame.</exception>
     internal static async Task<(WorkResult Result, IReadOnlyList<string> Copies)> GradeAsync(
         GradeRequest request, int scoreToBeat, Sandbox sandbox, CancellationToken stop)
     {
@@ -91,8 +95,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         }
         catch (SubmissionException error)
         {
-            result = result with { Problem = error.Message, HasCompileError = !isCompiled };
-            return (result with { HasProcessDied = process._hasDied }, copies);
+            return (result with { Problem = error.Message, HasCompileError = !isCompiled }, copies);
         }
         catch (InvalidDataException)
         {
@@ -205,7 +208,8 @@ internal sealed class SubmissionProcess : IAsyncDisposable
             : CreateMemoryError(phase);
     }
 
-    private async Task<SubmissionException> ExplainExitAsync(string phase)
+    /// <summary>The submission is blamed only for an end that it has certainly caused.</summary>
+    private async Task<Exception> ExplainExitAsync(string phase)
     {
         var exit = Task.WhenAll(_process.WaitForExitAsync(), _errors.Completion);
         await Task.WhenAny(exit, Task.Delay(ExitTimeout));
@@ -214,15 +218,16 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         var exitCode = _process.HasExited ? _process.ExitCode : 0;
         if (exitCode == SubmissionProgram.OutOfMemoryExitCode) return CreateMemoryError(phase);
 
-        _hasDied = true;
         var lastOutput = _errors.Completion.IsCompleted ? _errors.CrashMessage : "";
         var cause = ProcessDeath.Explain(lastReport: null, exitCode, lastOutput);
         return cause.Name switch
         {
             ProcessDeath.OutOfMemoryError => CreateMemoryError(phase),
             ProcessDeath.StackOverflowError or ProcessDeath.CrashError =>
-                new($"The submission crashed {phase}: {Uncapitalize(cause.Message)}"),
-            _ => new($"The submission's process ended {phase}, before the tests were over."),
+                new SubmissionException($"The submission crashed {phase}: {Uncapitalize(cause.Message)}"),
+            _ when lastOutput.Length > 0 || exitCode is SubmissionProgram.OwnExitCode or InvalidAccessExitCode =>
+                new SubmissionException($"The submission's process ended {phase}, before the tests were over."),
+            _ => new ProcessKilledException(),
         };
 
         static string Uncapitalize(string sentence) => char.ToLowerInvariant(sentence[0]) + sentence[1..];

@@ -12,6 +12,9 @@ internal static class SubmissionProgram
     /// <summary>The exit code when the heap is full.</summary>
     internal const int OutOfMemoryExitCode = 86;
 
+    /// <summary>The exit code when the submission exits. Its own could imitate a kill.</summary>
+    internal const int OwnExitCode = 87;
+
     /// <summary>Serves one request.</summary>
     /// <returns>The exit code.</returns>
     public static int Run()
@@ -34,6 +37,10 @@ internal static class SubmissionProgram
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
         {
             if (thrown.Exception is OutOfMemoryException) Environment.Exit(OutOfMemoryExitCode);
+        };
+        AppDomain.CurrentDomain.ProcessExit += (_, _) =>
+        {
+            if (Environment.ExitCode != OutOfMemoryExitCode) Environment.ExitCode = OwnExitCode;
         };
 
         try

@@ -10,8 +10,17 @@ internal sealed record Upload(string? Csv, IReadOnlyList<string> Remarks)
     internal static Upload Create(
         string lab, Points points, IReadOnlyList<StudentResult> results, MoodleWorksheet? worksheet)
     {
-        if (worksheet is not null) return FillWorksheet(points, results, worksheet);
+        var upload = worksheet is null
+            ? CreateFromNames(lab, points, results)
+            : FillWorksheet(points, results, worksheet);
+        var ungraded = NameStudents(
+            "These submissions have no grade, and the table says what to do",
+            results.Where(result => result.Work.IsUngraded));
+        return upload with { Remarks = [.. upload.Remarks, .. ungraded] };
+    }
 
+    private static Upload CreateFromNames(string lab, Points points, IReadOnlyList<StudentResult> results)
+    {
         // In an instructor's own folder, a few names may fit a system's pattern by chance.
         var system = results.CountBy(result => result.Student.System)
             .OrderByDescending(group => (group.Value, group.Key))
@@ -66,30 +75,33 @@ internal sealed record Upload(string? Csv, IReadOnlyList<string> Remarks)
             remarks.Add($"The tests are worth {Points.Format(points.SumPossible())} points, but the maximum grade in "
                 + $"Moodle is {Points.Format(worksheet.MaxGrade)}. The points are not scaled; --points changes them.");
 
+        remarks.AddRange(NameStudents(
+            "Moodle 5.3 silently skips a grade of 0, so enter these by hand",
+            included.Where(result => points.SumEarned(result.Work) == 0)));
+        remarks.AddRange(NameStudents(
+            "Moodle reads only English dates, so it silently keeps these students' earlier grades, unless you tick "
+                + "\"Allow updating records that have been modified more recently\"",
+            included.Where(result => rowsByStudent[result.Student].Any(worksheet.HasForeignDate))));
+
         var gradesByRow = included
             .SelectMany(result => rowsByStudent[result.Student], (result, row) => (Row: row, result.Work))
             .ToDictionary(entry => entry.Row, entry => points.FormatEarned(entry.Work));
         return new(worksheet.Fill(gradesByRow), [$"{FileName} is for Moodle.", .. remarks]);
     }
 
-    /// <summary>The results that can be uploaded, and sentences that name all others.</summary>
+    /// <summary>The grades that can be uploaded, and a sentence that names the others.</summary>
     private static (List<StudentResult> Included, List<string> Remarks) SelectResults(
         IReadOnlyList<StudentResult> results, Func<Student, bool> isIdentified, string whyNotIdentified)
     {
-        var resultsByReason = results.ToLookup(FindReasonToOmit);
-        List<string> remarks = [];
-        foreach (var omitted in resultsByReason.Where(group => group.Key is not null))
-        {
-            var names = omitted.Select(result => SubmissionProcess.ToSafeLine($"{result.Student}"));
-            remarks.Add($"These submissions are in no {FileName}, because {omitted.Key}: {string.Join("; ", names)}.");
-        }
+        var graded = results.Where(result => !result.Work.IsUngraded).ToLookup(result => isIdentified(result.Student));
+        var remark = $"These submissions are in no {FileName}, because {whyNotIdentified}";
+        return ([.. graded[true]], NameStudents(remark, graded[false]));
+    }
 
-        return ([.. resultsByReason[null]], remarks);
-
-        string? FindReasonToOmit(StudentResult result)
-        {
-            if (result.Work.IsUngraded) return "they are not graded";
-            return isIdentified(result.Student) ? null : whyNotIdentified;
-        }
+    /// <summary>One sentence that ends with the students' names; none without students.</summary>
+    private static List<string> NameStudents(string remark, IEnumerable<StudentResult> results)
+    {
+        var names = results.Select(result => SubmissionProcess.ToSafeLine($"{result.Student}")).ToList();
+        return names.Count > 0 ? [$"{remark}: {string.Join("; ", names)}."] : [];
     }
 }

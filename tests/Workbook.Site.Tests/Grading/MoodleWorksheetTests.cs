@@ -37,9 +37,10 @@ public sealed class MoodleWorksheetTests
             sheet.Replace("\n", lineEnd).Replace(",", separator), "Li Wei_8", "Seán OBrien_9", "Dropped Out_10");
 
         Assert.Equal(
-            $"\uFEFF{Header}\r\nParticipant 7,Li Wei,Submitted,,100.00,Yes,-,\r\n"
-            + "Participant 8,Li Wei,Submitted,1,100.00,Yes,-,\r\n"
-            + "Participant 9,Seán O'Brien,Submitted,2,100.00,Yes,-,\r\n",
+            "\uFEFFIdentifier,Full name,Status,Grade,Maximum grade,Last modified (grade)\r\n"
+            + "Participant 7,Li Wei,Submitted,,100.00,-\r\n"
+            + "Participant 8,Li Wei,Submitted,1,100.00,-\r\n"
+            + "Participant 9,Seán O'Brien,Submitted,2,100.00,-\r\n",
             upload.Csv);
         Assert.Contains("Dropped Out (10)", string.Concat(upload.Remarks));
     }
@@ -51,11 +52,10 @@ public sealed class MoodleWorksheetTests
 
         Assert.Equal(
             [
-                "Teilnehmer/in12,Ada King,4711,Abgegeben,R&D: 1/2,\"3,00\",\"100,00\",Ja,"
-                + "\"Montag, 2. März 2026, 10:00\",\"Gut.\n\nSagt \"\"Ja\"\".\"",
-                "Teilnehmer/in13,Bob Li,4712,Abgegeben,Team_B,1,\"100,00\",Ja,-,",
-                "Teilnehmer/in14,Cy Wu,,Abgegeben,Team_B,1,\"100,00\",Ja,-,",
-                "Teilnehmer/in15,Dee Oh,4714,Abgegeben,Standardgruppe,2,\"100,00\",Ja,-,",
+                "Teilnehmer/in12,Ada King,4711,Abgegeben,R&D: 1/2,,\"100,00\",\"Montag, 2. März 2026, 10:00\"",
+                "Teilnehmer/in13,Bob Li,4712,Abgegeben,Team_B,1,\"100,00\",-",
+                "Teilnehmer/in14,Cy Wu,,Abgegeben,Team_B,1,\"100,00\",-",
+                "Teilnehmer/in15,Dee Oh,4714,Abgegeben,Standardgruppe,2,\"100,00\",-",
             ],
             lines[1..^1]);
         Assert.Contains("R&D: 1/2,1,", Fill(Teams, "Ramp;D 12_13").Csv);
@@ -123,17 +123,65 @@ public sealed class MoodleWorksheetTests
     [Theory]
     [InlineData("=1+1")]
     [InlineData("\"Good:\n- tidy\"")]
-    public void No_cell_becomes_a_formula_and_no_comment_changes(string comment)
+    [InlineData("'- check the timeout")]
+    [InlineData("Good.See the notes.")]
+    [InlineData("-")]
+    [InlineData("Seen on 2 March 2026 at 10:15")]
+    public void No_cell_becomes_a_formula_and_no_comment_is_sent_back(string comment)
     {
-        var upload = Fill(Sheet("7,=Ada").Replace("-,\n", $"-,{comment}\n"), "=Ada_7");
+        var sheet = Sheet("7,=Ada").Replace("changed,", "changed,Submitted,Online text,")
+            .Replace("-,\n", $"2 March 2026 9:00,My text,-,{comment}\n");
 
-        Assert.EndsWith("(grade)\r\nParticipant 7,'=Ada,Submitted,1,100.00,Yes,-\r\n", upload.Csv);
+        Assert.EndsWith(
+            "(grade)\r\nParticipant 7,'=Ada,Submitted,1,100.00,2 March 2026 9:00,-\r\n", Fill(sheet, "=Ada_7").Csv);
+    }
+
+    [Theory]
+    [InlineData("Zo\u00eb", "Zoe\u0308")]
+    [InlineData("Zoe\u0308", "Zo\u00eb")]
+    [InlineData("Nguy\u1ec5n", "Nguye\u0302\u0303n")]
+    [InlineData("\uae40", "\u1100\u1175\u11b7")]
+    [InlineData("Who? *", "Who_ _")]
+    public void A_name_matches_however_its_folder_spells_it(string name, string folder)
+    {
+        Assert.Contains("Submitted,1,", Fill(Sheet($"7,{name}"), $"{folder}_7").Csv);
+        Assert.Contains($"{name},1,", Fill(Teams.Replace("Team_B", name), $"{folder}_1").Csv);
+    }
+
+    [Fact]
+    public void Another_accent_is_another_name() => Assert.Null(Fill(Sheet("7,Zo\u00e9"), "Zoe\u0308_7").Csv);
+
+    [Theory]
+    [InlineData("-", false)]
+    [InlineData("Monday, 2 March 2026, 10:15 AM", false)]
+    [InlineData("Montag, 2. März 2026, 10:15", true)]
+    [InlineData("lundi 2 mars 2026, 10 h 15", true)]
+    [InlineData("2026年03月2日 星期一 10:15", true)]
+    public void A_student_is_named_if_Moodle_cannot_read_the_date_of_their_grade(string date, bool isNamed)
+    {
+        var upload = Fill(Sheet("7,Ada").Replace("Yes,-", $"Yes,\"{date}\""), "Ada_7");
+
+        Assert.Contains(date, upload.Csv);
+        Assert.Equal(isNamed, upload.Remarks.Any(remark => remark.Contains("Ada (7)")));
+    }
+
+    [Fact]
+    public void A_student_with_0_points_is_named()
+    {
+        var result = new StudentResult(new("Ada", "7", System: CourseSystem.Moodle), new([], null, null, []));
+        var worksheet = MoodleWorksheet.Parse("w.csv", Sheet("7,Ada"));
+
+        var upload = Upload.Create("2", new(GradeBookTests.Settings), [result], worksheet);
+
+        Assert.Contains("Submitted,0,", upload.Csv);
+        Assert.Contains("Ada (7)", string.Concat(upload.Remarks));
     }
 
     [Theory]
     [InlineData("100.00", "\"Fail\nPass\"")]
     [InlineData("Participant 8", "Participant 7")]
     [InlineData("Participant 8", "Total")]
+    [InlineData("Yes,-", "Yes,")]
     [InlineData("Bob", "\"Bob")]
     [InlineData(Header + "\n", "")]
     public void Another_table_is_refused(string text, string replacement) => Assert.Throws<CommandException>(() =>
