@@ -20,12 +20,30 @@ internal static class BusyFiles
     /// <summary>Gives a folder, a file or a link another name, which must be free.</summary>
     public static void MoveFolder(string from, string to) => Retry(() => Directory.Move(from, to));
 
+    /// <summary>Deletes a folder with all that it holds, even if that is read-only.</summary>
+    public static void DeleteFolder(string folder) => Retry(() =>
+    {
+        ClearReadOnly(new DirectoryInfo(folder));
+        Directory.Delete(folder, recursive: true);
+    });
+
+    /// <summary>
+    /// Makes a tree deletable, without following links. OneDrive marks each folder as read-only.
+    /// </summary>
+    public static void ClearReadOnly(FileSystemInfo entry)
+    {
+        if (!entry.Exists || entry.LinkTarget is not null) return;
+        if (entry.Attributes.HasFlag(FileAttributes.ReadOnly)) entry.Attributes &= ~FileAttributes.ReadOnly;
+        if (entry is not DirectoryInfo folder) return;
+        foreach (var child in folder.EnumerateFileSystemInfos()) ClearReadOnly(child);
+    }
+
     /// <summary>Deletes a temporary folder. If that fails, the folder stays.</summary>
     public static void Discard(string folder)
     {
         try
         {
-            Retry(() => Directory.Delete(folder, recursive: true));
+            DeleteFolder(folder);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

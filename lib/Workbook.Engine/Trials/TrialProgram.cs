@@ -141,7 +141,7 @@ public static class TrialProgram
         }
         finally
         {
-            Directory.Delete(workFolder, recursive: true);
+            BusyFiles.Discard(workFolder);
         }
     }
 }

@@ -66,6 +66,7 @@ internal sealed class SetAsideFolder(string parent, Action<string>? report) : ID
             Directory.CreateDirectory(target);
             foreach (var entry in Directory.GetFileSystemEntries(source))
                 MoveToOtherDisk(entry, Path.Combine(target, Path.GetFileName(entry)));
+            BusyFiles.ClearReadOnly(new DirectoryInfo(source));
             Directory.Delete(source);
         }
         else

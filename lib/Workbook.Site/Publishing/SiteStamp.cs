@@ -66,7 +66,8 @@ internal sealed class SiteStamp(Course course, string site, SiteAddress address,
 
     private static bool IsHidden(FileSystemEntry entry) => entry.FileName.StartsWith('.');
 
-    private static bool IsLink(FileSystemEntry entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
+    /// <summary>The attribute <c>ReparsePoint</c> won't do: OneDrive's folders have it.</summary>
+    private static bool IsLink(FileSystemEntry entry) => entry.ToFileSystemInfo().LinkTarget is not null;
 
     private static bool IsObjFolder(FileSystemEntry folder) =>
         folder.FileName is "obj" && Directory.EnumerateFiles(folder.Directory.ToString(), "*.csproj").Any();

@@ -42,12 +42,12 @@ internal sealed class StagingFolder(string path)
                 $"{path} is in the way and was not created by workbook; move it elsewhere, then try again.");
 
         var folder = new DirectoryInfo(path);
+        BusyFiles.ClearReadOnly(folder);
         // The marker is deleted last, so a half-deleted folder is still recognized as ours after a
         // power failure.
-        foreach (var subfolder in folder.EnumerateDirectories())
-            BusyFiles.Retry(() => subfolder.Delete(recursive: true));
+        foreach (var subfolder in folder.EnumerateDirectories()) BusyFiles.DeleteFolder(subfolder.FullName);
         foreach (var file in folder.EnumerateFiles().Where(file => file.Name != SiteFolder.Marker))
             BusyFiles.Retry(file.Delete);
-        BusyFiles.Retry(() => folder.Delete(recursive: true));
+        BusyFiles.DeleteFolder(path);
     }
 }

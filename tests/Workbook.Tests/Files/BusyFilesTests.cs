@@ -27,6 +27,25 @@ public sealed class BusyFilesTests : IDisposable
     }
 
     [Fact]
+    public void A_read_only_tree_is_deleted_and_the_target_of_its_link_stays_as_it_is()
+    {
+        var tree = Directory.CreateDirectory(Path.Combine(_folder, "tree"));
+        var inner = tree.CreateSubdirectory("inner");
+        var file = new FileInfo(Path.Combine(inner.FullName, "file"));
+        file.Create().Dispose();
+        var target = Directory.CreateDirectory(Path.Combine(_folder, "target"));
+        if (!OperatingSystem.IsWindows()) Directory.CreateSymbolicLink($"{inner.FullName}/link", target.FullName);
+        foreach (var entry in (FileSystemInfo[])[file, inner, tree, target])
+            entry.Attributes |= FileAttributes.ReadOnly;
+
+        BusyFiles.DeleteFolder(tree.FullName);
+
+        Assert.Equal([target.FullName], Directory.GetFileSystemEntries(_folder));
+        Assert.True(File.GetAttributes(target.FullName).HasFlag(FileAttributes.ReadOnly));
+        BusyFiles.ClearReadOnly(target);
+    }
+
+    [Fact]
     public void A_missing_file_is_reported_without_a_retry()
     {
         var attempts = 0;

@@ -34,6 +34,28 @@ public sealed class ForkTests : IDisposable
         Assert.Equal((Judgment.NotReached, 0), (verdict.Kind, verdict.Runs));
     }
 
+    [Theory]
+    [InlineData("Seats")]
+    [InlineData("Seats/Scenarios")]
+    public void A_folder_behind_a_link_is_no_change_and_a_circle_of_links_is_not_followed(string folder)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows needs special rights to make a link.");
+        var unchanged = Read().Diff();
+        Directory.Move(PathOf(folder), PathOf(".elsewhere"));
+        Directory.CreateSymbolicLink(PathOf(folder), PathOf(".elsewhere"));
+        Directory.CreateSymbolicLink(PathOf(".elsewhere/circle"), _folder.Path);
+
+        Assert.Equal(unchanged, Read().Diff());
+    }
+
+    [Fact]
+    public void A_fork_without_its_files_is_refused()
+    {
+        Directory.Delete(PathOf("Seats"), recursive: true);
+
+        Assert.Contains("Seats", Assert.Throws<ArgumentException>(Read).Message);
+    }
+
     [Fact]
     public void The_diff_shows_each_changed_line_and_no_folder()
     {

@@ -105,7 +105,7 @@ internal sealed class OutputFolder : IDisposable
             // Late worker processes may still write. After the rename they can't find the folder.
             var trashFolder = $"{_hiddenFolder}-over";
             BusyFiles.MoveFolder(_hiddenFolder, trashFolder);
-            Directory.Delete(trashFolder, recursive: true);
+            BusyFiles.DeleteFolder(trashFolder);
         }
         catch (IOException)
         {
@@ -181,7 +181,7 @@ internal sealed class OutputFolder : IDisposable
 
             // This throws if a job holds the lock.
             new FileStream(LockFileOf(folder), FileMode.Open, FileAccess.Write, FileShare.None).Dispose();
-            Directory.Delete(folder, recursive: true);
+            BusyFiles.DeleteFolder(folder);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
