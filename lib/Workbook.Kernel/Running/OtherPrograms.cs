@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using CliWrap;
 using CliWrap.Buffered;
@@ -18,10 +19,15 @@ internal static class OtherPrograms
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(timeout);
+        var output = new StringBuilder();
+        var errors = new StringBuilder();
         try
         {
-            return await command.WithValidation(CommandResultValidation.None)
-                .ExecuteBufferedAsync(Encoding.UTF8, limit.Token);
+            var result = await command.WithValidation(CommandResultValidation.None)
+                .WithStandardOutputPipe(AlsoInto(output, command.StandardOutputPipe))
+                .WithStandardErrorPipe(AlsoInto(errors, command.StandardErrorPipe))
+                .ExecuteAsync(TieOnWindows, configureProcess: null, limit.Token, CancellationToken.None);
+            return new(result.ExitCode, result.StartTime, result.ExitTime, $"{output}", $"{errors}");
         }
         // CliWrap throws a TimeoutException when a killed program takes seconds to end.
         catch (Exception error) when (error is OperationCanceledException or TimeoutException)
@@ -33,7 +39,7 @@ internal static class OtherPrograms
 
     /// <summary>
     /// Makes a program end when we do, even by <c>kill -9</c>: a shell watches its own input, which
-    /// the system then closes. On Windows, the program runs to its own end.
+    /// the system then closes. On Windows, <see cref="RunAsync"/> sees to that.
     /// </summary>
     internal static Command TieToThisProcess(this Command command)
     {
@@ -55,5 +61,14 @@ internal static class OtherPrograms
         return command.WithTargetFile("/bin/sh")
             .WithArguments(arguments => arguments.Add(shellArguments).Add(command.Arguments, escape: false))
             .WithStandardInputPipe(inputThatStaysOpen);
+    }
+
+    private static PipeTarget AlsoInto(StringBuilder text, PipeTarget target) =>
+        PipeTarget.Merge(target, PipeTarget.ToStringBuilder(text, Encoding.UTF8));
+
+    /// <summary>Only on Windows does this also end the programs that the program starts.</summary>
+    private static void TieOnWindows(ProcessStartInfo program)
+    {
+        if (OperatingSystem.IsWindows()) program.KillOnParentExit = true;
     }
 }
