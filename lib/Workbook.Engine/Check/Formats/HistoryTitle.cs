@@ -32,12 +32,13 @@ internal static partial class HistoryTitle
 
     /// <summary>
     /// The text without its title and byte order mark. The title's lines become empty, so all
-    /// others keep their numbers.
+    /// others keep their numbers. A line that ends in CR alone gets an LF instead.
     /// </summary>
     /// <exception cref="HistoryFormatException">A line may be a title or mistyped data.</exception>
     public static string Remove(string text)
     {
         text = text.TrimStart(Texts.ByteOrderMark);
+        text = LoneReturnsPattern().Replace(text, returns => new string('\n', returns.Length));
         var title = new List<Line>();
         foreach (var (number, content) in Texts.SplitLines(text).Take(MaxLines))
         {
@@ -168,4 +169,8 @@ internal static partial class HistoryTitle
         """,
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex StepPattern();
+
+    /// <summary>A whole run of CRs that no LF follows.</summary>
+    [GeneratedRegex(@"\r(?<!\r\r)(?>\r*)(?!\n)")]
+    private static partial Regex LoneReturnsPattern();
 }

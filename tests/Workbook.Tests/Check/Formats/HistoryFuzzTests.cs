@@ -94,7 +94,7 @@ public sealed class HistoryFuzzTests
         catch (HistoryFormatException refused)
         {
             Assert.StartsWith($"line {refused.Line}: ", refused.Message);
-            Assert.InRange(refused.Line, 1, text.Count(letter => letter == '\n') + 1);
+            Assert.InRange(refused.Line, 1, text.Count(letter => letter is '\n' or '\r') + 1);
             Assert.DoesNotContain('\n', refused.Message);
         }
     }
