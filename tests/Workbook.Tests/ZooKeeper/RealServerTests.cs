@@ -53,6 +53,24 @@ public sealed class RealServerTests : IAsyncLifetime
             answers.Select(answer => answer.Error));
     }
 
+    [Theory]
+    [InlineData(31, "world", "anyone", 0, ErrorCode.Ok)]
+    [InlineData(1, "world", "anyone", 0, ErrorCode.Unimplemented)]
+    [InlineData(31, "digest", "ann:hash", 0, ErrorCode.Unimplemented)]
+    [InlineData(31, "world", "anyone", 4, ErrorCode.Unimplemented)]
+    public async Task No_znode_is_created_with_an_access_list_or_a_flag_that_would_be_ignored(
+        int permissions, string scheme, string id, int flags, ErrorCode expected)
+    {
+        using var client = await WireSession.Connect(_server.Clients.Port);
+
+        client.Ask(1, 1, to => to.WriteText("/x").WriteData("")
+            .WriteInt(1).WriteInt(permissions).WriteText(scheme).WriteText(id).WriteInt(flags));
+        client.Ask(2, 3, to => to.WriteText("/x").WriteBool(false));
+
+        var exists = expected == ErrorCode.Ok ? ErrorCode.Ok : ErrorCode.NoNode;
+        Assert.Equal([(1, expected), (2, exists)], await client.Answers(2));
+    }
+
     [Fact]
     public async Task Only_the_client_that_sends_nonsense_is_disconnected()
     {
