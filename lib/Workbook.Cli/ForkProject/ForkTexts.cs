@@ -19,11 +19,18 @@ internal static class ForkTexts
 
         """;
 
+    /// <summary>Other extensions claim notebooks, too, but can't run ours.</summary>
+    private const string EditorSettings = """
+        { "workbench.editorAssociations": { "*.ipynb": "jupyter-notebook" } }
+
+        """;
+
     public static IEnumerable<(string Path, string Text)> ListFiles(string system) =>
     [
         .. ForkFolder.ListFiles(system, WriteOwnScenarios(system)),
         (NotebookName, NotebookFile.Format(CreateNotebook(system))),
         (".gitignore", GitIgnore),
+        (".vscode/settings.json", EditorSettings),
         (ProjectTexts.LibraryPathFile, AppContext.BaseDirectory),
         ($"My{system}.csproj", WriteProject(system)),
     ];

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
+using Workbook.Files;
 
 namespace Workbook.Trials;
 
@@ -79,7 +80,7 @@ internal static partial class NodeProcesses
     /// </summary>
     public static string? FindSocket(int localPort, int remotePort)
     {
-        var match = ListSockets().FirstOrDefault(
+        var match = TcpSocket.ListAll().FirstOrDefault(
             socket => socket.IsOpen && socket.HasLocalPort(localPort) && socket.HasRemotePort(remotePort));
         return match?.Name;
     }
@@ -90,7 +91,7 @@ internal static partial class NodeProcesses
     /// </summary>
     public static bool AreConnected(HashSet<int> processes, List<int> ports)
     {
-        foreach (var socket in ListSockets().Where(socket => socket.HasPeer))
+        foreach (var socket in TcpSocket.ListAll().Where(socket => socket.HasPeer))
         {
             if (ports.Exists(port => socket.HasLocalPort(port) || socket.HasRemotePort(port))) return true;
             if (socket.IsOpen && processes.Any(process => HasSocket(process, socket.Name))) return true;
@@ -109,16 +110,6 @@ internal static partial class NodeProcesses
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return false;
-        }
-    }
-
-    private static IEnumerable<TcpSocket> ListSockets()
-    {
-        string[] tables = ["/proc/net/tcp", "/proc/net/tcp6"];
-        foreach (var line in tables.Where(File.Exists).SelectMany(File.ReadLines))
-        {
-            var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            yield return new TcpSocket(LocalAddress: fields[1], RemoteAddress: fields[2], Inode: fields[9]);
         }
     }
 
@@ -156,20 +147,4 @@ internal static partial class NodeProcesses
     private static partial int SendSignalToProcess(int process, int signal);
 
     private sealed record ProcessStatus(int Id, bool IsZombieOrDead, int Parent, int Session, int ThreadCount);
-
-    /// <summary>A row of Linux's table of sockets. An address is "host:port", in hex.</summary>
-    private sealed record TcpSocket(string LocalAddress, string RemoteAddress, string Inode)
-    {
-        /// <summary>The target of the socket's link in <c>/proc/PID/fd</c>.</summary>
-        public string Name => $"socket:[{Inode}]";
-
-        public bool IsOpen => Inode != "0";
-
-        /// <summary>False for the table's header, and for a socket that only listens.</summary>
-        public bool HasPeer => RemoteAddress.Contains(':') && !HasRemotePort(0);
-
-        public bool HasLocalPort(int port) => LocalAddress.EndsWith($":{port:X4}", StringComparison.Ordinal);
-
-        public bool HasRemotePort(int port) => RemoteAddress.EndsWith($":{port:X4}", StringComparison.Ordinal);
-    }
 }

@@ -152,12 +152,8 @@ public sealed class JupyterKernel
     private void OnInput(Send reply, byte[][] frames) => _input.OnReply(_format.Read(reply, frames));
 
     /// <summary>Confirms a subscription, so the front end knows that it misses nothing.</summary>
-    private void ConfirmSubscription(Send publish, byte[][] frames)
+    private void ConfirmSubscription(Send publish, byte[] topic)
     {
-        const byte subscribeFlag = 1;
-        if (frames is not [var frame] || frame.FirstOrDefault() != subscribeFlag) return;
-
-        var topic = frame[1..];
         var content = new JsonObject { ["subscription"] = Encoding.UTF8.GetString(topic) };
         publish(_format.Write([topic], "iopub_welcome", parent: null, content));
     }

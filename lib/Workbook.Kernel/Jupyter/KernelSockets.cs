@@ -30,6 +30,8 @@ internal sealed class KernelSockets : IDisposable
     /// </summary>
     private const int MaxQueuedMessages = 1_000_000;
 
+    private const byte SubscribeFlag = 1;
+
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(2);
 
     private readonly ConnectionFile _connection;
@@ -52,10 +54,21 @@ internal sealed class KernelSockets : IDisposable
         // An editor that reconnects keeps its name, and its old connection may still seem alive.
         new RouterSocket { Options = { MaxMsgSize = MaxRequestBytes, RouterHandover = true } }, port, receive);
 
-    /// <summary>Opens a socket that receives subscriptions, and sends to all subscribers.</summary>
+    /// <summary>Opens a socket that sends to all subscribers, and reports each new topic.</summary>
     /// <exception cref="EngineException">The port is taken.</exception>
-    internal Send OpenPublisher(int port, Action<Send, byte[][]> receive) => Open(
-        new XPublisherSocket { Options = { MaxMsgSize = MaxSignalBytes, XPubVerbose = true } }, port, receive);
+    internal Send OpenPublisher(int port, Action<Send, byte[]> confirm)
+    {
+        var socket = new XPublisherSocket { Options = { MaxMsgSize = MaxSignalBytes, ManualPublisher = true } };
+        return Open(socket, port, (send, frames) =>
+        {
+            if (frames is not [[SubscribeFlag, .. var topic]]) return;
+
+            // A subscription needs no key, so other users must be gone before it begins.
+            OtherUsers.Disconnect(port);
+            socket.Subscribe(topic);
+            confirm(send, topic);
+        });
+    }
 
     /// <summary>Opens a socket that returns each message to its sender.</summary>
     /// <exception cref="EngineException">The port is taken.</exception>
@@ -92,7 +105,7 @@ internal sealed class KernelSockets : IDisposable
                 $"The kernel can't open port {port} ({error.GetBaseException().Message}): start it again.", error);
         }
 
-        socket.ReceiveReady += (_, _) => receive(Enqueue, [.. socket.ReceiveMultipartBytes()]);
+        socket.ReceiveReady += (_, _) => receive(Enqueue, ReceiveFrames(socket));
         _poller.Add(socket);
         return Enqueue;
 
@@ -102,6 +115,19 @@ internal sealed class KernelSockets : IDisposable
             {
                 if (!_isClosed) _outgoing.Enqueue((socket, frames));
             }
+        }
+    }
+
+    private static byte[][] ReceiveFrames(NetMQSocket socket)
+    {
+        try
+        {
+            return [.. socket.ReceiveMultipartBytes()];
+        }
+        catch (IndexOutOfRangeException)
+        {
+            // NetMQ's manual publisher reads the first byte even of an empty frame.
+            return [];
         }
     }
 
