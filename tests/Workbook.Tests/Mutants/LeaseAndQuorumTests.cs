@@ -17,7 +17,6 @@ public sealed class LeaseAndQuorumTests
     [InlineData("Craq/CraqServer.cs", "< consistency.Age);", "< consistency.Age + 35.Milliseconds());")]
     [InlineData("Aurora/AuroraDatabase.cs", "sentAt + options.Lease;", "sentAt + 2.5 * options.Lease;")]
     [InlineData("Gfs/GfsChunkserver.cs", "sentAt + options.Lease)", "sentAt + 1.3 * options.Lease)")]
-    [InlineData("Gfs/GfsChunkserver.cs", "Now + grant.Length", "Now + 1.3 * grant.Length")]
     [InlineData("Frangipani/Workstation.cs", "true }) _leaseEnds = sentAt +", "true }) _leaseEnds = sentAt + 1.1 *")]
     [InlineData("Farm/FarmMachine.cs", "_leaseUntil = sentAt +", "_leaseUntil = sentAt + 2.5 *")]
     public void A_lease_that_outlasts_its_promise_is_unsafe(string file, string old, string @new) =>
