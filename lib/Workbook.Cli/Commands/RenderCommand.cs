@@ -149,8 +149,11 @@ internal static class RenderCommand
         if (arguments.GetValue(Solutions))
             throw new CommandException("--solutions is for files; a course needs “solutions: true” in course.yml.");
 
-        var options = Course.Read(arguments);
         var only = arguments.GetValue(Only) ?? [];
+        if (only.Length > 0 && arguments.GetValue(Strict))
+            throw new CommandException("--strict checks the whole site, but --only keeps old results; leave one out.");
+
+        var options = Course.Read(arguments);
         return options with
         {
             KeepsOldSiteOnFailure = true,

@@ -147,6 +147,7 @@ public sealed class PageFileTests : IDisposable
     [InlineData("folder", "render", "mine.md", ".")]
     [InlineData("--output", "render", "mine.md", "listed.md", "--output", "both.html")]
     [InlineData("course.yml", "render", "--solutions")]
+    [InlineData("--strict", "render", "--only", "listed", "--strict")]
     [InlineData(".ipynb", "render", "course.yml")]
     public async Task A_wrong_command_gets_one_sentence_that_leads_to_the_right_one(
         string advice, params string[] arguments)
