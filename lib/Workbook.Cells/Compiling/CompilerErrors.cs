@@ -42,6 +42,8 @@ internal static partial class CompilerErrors
     /// <summary>Advice on C# that works in programs but not in cells; otherwise null.</summary>
     private static string? FindScriptAdvice(Diagnostic error) => error.Id switch
     {
+        "CS7009" or "CS8098" => "#r and #load must come before a cell's `using` lines and all other code: "
+            + "move this line to the top of the cell.",
         "CS7021" => "A cell can't declare a namespace: remove it, and keep the types that are in it.",
         "CS1109" => "A cell can't declare a class of extension methods: "
             + "remove the class, and write its static methods directly in the cell.",

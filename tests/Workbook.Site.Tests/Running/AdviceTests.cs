@@ -99,6 +99,29 @@ public sealed class AdviceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_using_line_that_a_failed_cell_has_is_not_called_missing()
+    {
+        var cells = await RunAsync("using System.IO;\nnew[] { 1 }.Summ()", "Path.GetTempPath()", "new Stopwatch()");
+
+        Assert.DoesNotContain("`using", cells[0].Error().Message);
+        Assert.Contains("`using System.Diagnostics;`", cells[1].Error().Message);
+    }
+
+    [Theory]
+    [InlineData(Library)]
+    [InlineData("#r \"nuget: Plotly.NET.CSharp\"")]
+    [InlineData("#load \"shared.csx\"")]
+    public async Task A_directive_below_other_code_is_told_to_move_up(string line)
+    {
+        _folder.Write("shared.csx", "var shared = 1;");
+
+        var cells = await RunAsync("", $"using System.Linq;\n{line}", $"{line}\nusing System.Linq;");
+
+        Assert.Contains("to the top", cells[0].Error().Message);
+        Assert.Equal(CellOutcome.Succeeded, cells[1].Outcome);
+    }
+
+    [Fact]
     public async Task A_reference_that_fails_is_told_its_own_cause()
     {
         _folder.Write("shared.csx", "#r \"nuget: Some.Package\"");

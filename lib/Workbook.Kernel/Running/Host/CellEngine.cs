@@ -251,7 +251,7 @@ internal sealed class CellEngine
         var ownErrors = errors.Where(error => !IsFromFailedCell(error)).ToList();
         var missingLibrary = MissingLibrary.Explain(compilation, ownErrors, CompileDraft, _cellWithLibrary);
         var outputs = missingLibrary is null
-            ? CompilerErrors.From(compilation, errors, IsFromFailedCell)
+            ? CompilerErrors.From(compilation, errors, HasOtherCause)
             : [missingLibrary];
         if (compilation.SyntaxTrees.Any(code => code.GetCompilationUnitRoot().NamesLibrary()))
             _cellWithLibrary = $"cell {cell.Number}";
@@ -259,6 +259,9 @@ internal sealed class CellEngine
         var isInEditor = cell.IsInterruptible;
         if (isInEditor && FindSetupHint() is { } hint) outputs = [hint, .. outputs];
         return FailCell(tree, outputs);
+
+        bool HasOtherCause(Diagnostic error) => IsFromFailedCell(error)
+            || _skippedCells.IsImportedByFailedCell(MissingUsing.FindNamespaces(compilation, error));
 
         ErrorOutput? FindSetupHint()
         {
@@ -310,7 +313,7 @@ internal sealed class CellEngine
 
     private CellEnded FailCell(SyntaxTree tree, IReadOnlyList<ErrorOutput> errors)
     {
-        _skippedCells.RememberFailure(SkippedCells.ListDeclaredNames(tree));
+        _skippedCells.RememberFailure(tree);
         return new CellEnded(CellOutcome.Failed, CellErrors.Summarize(errors[0]), errors);
     }
 }

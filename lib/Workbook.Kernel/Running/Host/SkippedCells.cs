@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Workbook.Kernel.Notebooks;
 
@@ -17,6 +18,7 @@ internal sealed class SkippedCells
 
     private readonly HashSet<string> _skippedNames = [];
     private readonly HashSet<string> _failedNames = [];
+    private readonly HashSet<string> _failedNamespaces = [];
     private string? _reason;
 
     /// <param name="declaredNames">The names that a skipped cell would have declared.</param>
@@ -27,8 +29,15 @@ internal sealed class SkippedCells
         _skippedNames.UnionWith(declaredNames);
     }
 
-    /// <param name="declaredNames">The names that a failed cell should have declared.</param>
-    internal void RememberFailure(IEnumerable<string> declaredNames) => _failedNames.UnionWith(declaredNames);
+    /// <summary>Remembers what a failed cell should have declared and imported.</summary>
+    internal void RememberFailure(SyntaxTree cell)
+    {
+        _failedNames.UnionWith(ListDeclaredNames(cell));
+        _failedNamespaces.UnionWith(cell.GetCompilationUnitRoot().Usings.Select(line => $"{line.NamespaceOrType}"));
+    }
+
+    /// <summary>Whether a failed cell should have imported one of these namespaces.</summary>
+    internal bool IsImportedByFailedCell(IEnumerable<string> namespaces) => _failedNamespaces.Overlaps(namespaces);
 
     /// <summary>Whether a failed cell should have declared a name.</summary>
     internal bool IsFromFailedCell(string name) => _failedNames.Contains(name);
