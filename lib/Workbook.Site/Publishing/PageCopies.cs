@@ -6,16 +6,20 @@ namespace Workbook.Site.Publishing;
 /// Recognizes the copies of pages that editors, exporters and people leave in a folder. They have
 /// all that the page withholds, so a listed folder or pattern must not publish them.
 /// </summary>
-internal sealed partial class PageCopies(Course course)
+/// <param name="texts">The full paths of the author's notebooks and texts.</param>
+/// <param name="pages">Those that are published.</param>
+internal sealed partial class PageCopies(IReadOnlyList<string> texts, IEnumerable<string> pages)
 {
-    private readonly HashSet<string> _stems = [.. course.Texts.Select(StemOf)];
+    private readonly HashSet<string> _stems = [.. texts.Select(StemOf)];
+    private readonly HashSet<string> _privateStems = [.. texts.Except(pages).Select(StemOf)];
+    private readonly ILookup<long, string> _textsByLength = texts.ToLookup(LengthOf);
 
-    private readonly HashSet<string> _privateStems =
-        [.. course.Texts.Except(course.Pages.Select(page => page.File)).Select(StemOf)];
+    public PageCopies(Course course)
+        : this(course.Texts, course.Pages.Select(page => page.File))
+    {
+    }
 
-    private readonly ILookup<long, string> _textsByLength = course.Texts.ToLookup(LengthOf);
-
-    /// <summary>Whether a file is a backup, an export or an exact copy of one of the course's texts.</summary>
+    /// <summary>Whether a file is a backup, an export or an exact copy of a text.</summary>
     public bool IsCopy(string file)
     {
         var name = Path.GetFileName(file);
