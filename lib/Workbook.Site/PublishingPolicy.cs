@@ -25,6 +25,9 @@ internal sealed record PublishingPolicy(WorkbookFiles WorkbookFiles, string Cour
     /// <summary>The end of a sentence that says how to publish solutions.</summary>
     public string SolutionsAdvice { get; init; } = "write “solutions: true” in course.yml";
 
+    /// <summary>Whether readers can run the cells of a page.</summary>
+    public bool RunsCells { get; init; } = true;
+
     /// <summary>The folders of our Markdown files that <c>course.yml</c> may list as pages.</summary>
     public IReadOnlyList<string> GuideFolders { get; init; } = [];
 
@@ -66,10 +69,15 @@ internal sealed record PublishingPolicy(WorkbookFiles WorkbookFiles, string Cour
             Cover = new(Title: "") { Notices = SiteNotices.OfAuthor },
             Solutions = publishesSolutions,
             SolutionsAdvice = "add --solutions",
+            RunsCells = false,
         };
 
     /// <summary>Whether a page may show a solution that is a cell of its own.</summary>
     public bool Publishes(string path, Cell solution) => Solutions ?? WorkbookFiles.HasSolution(path, solution);
+
+    /// <summary>Whether a page keeps removed code for Run, because it is no secret.</summary>
+    public bool KeepsForRun(Cell cell) =>
+        RunsCells && (WorkbookFiles.HasCode(cell) || SetupLines.IsOnlySetup(cell.Submission.Trim()));
 
     /// <summary>One sentence that says how many solutions are left out; none if there are none.</summary>
     public IEnumerable<string> DescribeWithheld(int count)

@@ -12,6 +12,9 @@ namespace Workbook.Cells;
 /// </summary>
 internal sealed class CellPlan
 {
+    /// <summary>A site has this line in place of a cell's removed code.</summary>
+    internal const string RemovedCode = "// The author has removed this code.";
+
     /// <summary>Both chart packages begin every chart with a class of this name.</summary>
     private const string ChartClassName = "Chart";
 
@@ -125,18 +128,42 @@ internal sealed class CellPlan
         return cells;
     }
 
+    /// <summary>
+    /// The other cells that can't do without these. Only the compiler knows who needs a file or a
+    /// namespace, so such a line counts for all later cells.
+    /// </summary>
+    internal IEnumerable<int> ListDependentCells(IReadOnlyList<int> cells)
+    {
+        var missingCells = cells.ToHashSet();
+        foreach (var number in Enumerable.Range(0, _cells.Count).Except(cells))
+        {
+            var isDependent = missingCells.Any(cell => cell < number && HasImports(_cells[cell]))
+                || missingCells.Overlaps(ListInputs(number))
+                || missingCells.Overlaps(FindCellsWithChartUsings(number));
+            if (!isDependent) continue;
+
+            missingCells.Add(number);
+            yield return number;
+        }
+    }
+
+    /// <summary>The names that a cell shares with later ones, and its types' members.</summary>
+    internal static IEnumerable<string> ListNamesAndMembers(string source) =>
+        CellSyntax.Parse(source).DescendantNodes().OfType<MemberDeclarationSyntax>().SelectMany(ListDeclaredNames);
+
     /// <summary>A cell's <c>#r</c> and <c>using</c> lines.</summary>
     internal IEnumerable<string> ListSetupLines(int number) =>
         _cells[number].GetReferenceDirectives().Concat<SyntaxNode>(_cells[number].Usings).Select(line => $"{line}");
 
-    /// <summary>Whether neither a cell nor one that it can't do without asks for a package.</summary>
+    /// <summary>Whether no cell that it needs is removed or asks for a package.</summary>
     /// <param name="number">The cell.</param>
     /// <param name="runsAllCells">Whether the page runs all cells that it can, or follows
     /// <see cref="For"/>.</param>
     internal bool CanRunInPage(int number, bool runsAllCells)
     {
         var neededCells = runsAllCells ? ListDeclaringCells(number) : For(number).Before;
-        return !neededCells.Append(number).Any(cell => AsksForPackage(_cells[cell]));
+        return !neededCells.Append(number).Select(cell => _cells[cell])
+            .Any(cell => AsksForPackage(cell) || cell.ToFullString().StartsWith(RemovedCode, StringComparison.Ordinal));
     }
 
     /// <summary>
@@ -213,9 +240,10 @@ internal sealed class CellPlan
     /// Whether every later cell needs this one, because it names files or namespaces. A cell
     /// with a package is needed only by cells that use its names.
     /// </summary>
-    private static bool IsNeededByAll(CompilationUnitSyntax cell)
+    private static bool IsNeededByAll(CompilationUnitSyntax cell) => !AsksForPackage(cell) && HasImports(cell);
+
+    private static bool HasImports(CompilationUnitSyntax cell)
     {
-        if (AsksForPackage(cell)) return false;
         return cell.Usings.Any(line => !IsForCharts(line)) || cell.ListDirectives().Any(NamesFile);
 
         static bool NamesFile(DirectiveTriviaSyntax line) =>

@@ -47,13 +47,13 @@ internal static class CellTag
     /// <summary>The whole cell is folded.</summary>
     internal const string HideCell = "hide-cell";
 
-    /// <summary>The page does not show the cell's code.</summary>
+    /// <summary>The cell's output is published, but not its code.</summary>
     internal const string RemoveInput = "remove-input";
 
     /// <summary>The page does not show the cell's output.</summary>
     internal const string RemoveOutput = "remove-output";
 
-    /// <summary>The page does not show the cell. Its code still runs.</summary>
+    /// <summary>The cell runs, but neither its code nor its output is published.</summary>
     internal const string RemoveCell = "remove-cell";
 
     /// <summary>An error in this cell is shown, but is no failure.</summary>
@@ -92,6 +92,14 @@ internal static class CellTag
         HideOutput, HideCell, RemoveInput, RemoveOutput, RemoveCell, RaisesException, SkipExecution, OwnMachine,
         Context,
     ];
+
+    /// <summary>Names a choice of tags, as the author of a file must write them.</summary>
+    internal static string Describe(string file, params string[] tags)
+    {
+        var (noun, prefix) = DibFile.IsDib(file) ? ("comment line", "// ") : ("tag", "");
+        var names = Array.ConvertAll(tags, tag => $"“{prefix}{tag}”");
+        return $"the {noun} {(names is [var only] ? only : $"{string.Join(", ", names[..^1])} or {names[^1]}")}";
+    }
 
     /// <summary>Whether a cell's tags have a wanted one. Older tools write <c>remove_cell</c>.</summary>
     internal static bool IsAmong(IEnumerable<string> tags, params string[] wanted) =>

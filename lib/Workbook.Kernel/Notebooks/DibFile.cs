@@ -1,11 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.DotNet.Interactive.Documents;
 
 namespace Workbook.Kernel.Notebooks;
 
 /// <summary>Reads <c>.dib</c>, Polyglot Notebooks' own format.</summary>
-internal static class DibFile
+internal static partial class DibFile
 {
     public static bool IsDib(string path) => path.EndsWith(".dib", StringComparison.OrdinalIgnoreCase);
 
@@ -24,16 +25,22 @@ internal static class DibFile
     private static Cell ToCell(InteractiveDocumentElement element)
     {
         var kind = element.KernelName == "markdown" ? CellKind.Markdown : CellKind.Code;
-        return new Cell(Id: "", kind, element.Contents, ReadTags(element.Contents)) { Language = element.KernelName };
+        // Further down, a text may quote such a comment.
+        var tagLines = kind == CellKind.Code ? element.Contents : element.Contents.Split('\n')[0];
+        return new Cell(Id: "", kind, element.Contents, ReadTags(tagLines)) { Language = element.KernelName };
     }
 
     private static JsonObject ToJson(Cell cell) => CanonicalNotebook.ToJson(cell, original: null);
 
-    /// <summary>The format has no tags, so a comment marks a cell that fails on purpose.</summary>
-    private static string[] ReadTags(string source) =>
-        source.Split('\n', StringSplitOptions.TrimEntries).Any(line => line == $"// {CellTag.RaisesException}")
-            ? [CellTag.RaisesException]
-            : [];
+    /// <summary>
+    /// The format has no tags, so a comment stands for one. Only tags with a hyphen count, because
+    /// a word such as "context" may be an ordinary comment.
+    /// </summary>
+    private static string[] ReadTags(string source)
+    {
+        var comments = TagCommentRegex().Matches(source).Select(comment => comment.Groups["tag"].Value).ToList();
+        return Array.FindAll(CellTag.All, tag => CellTag.IsAmong(comments, tag));
+    }
 
     private static InteractiveDocument Parse(string path, string text)
     {
@@ -66,4 +73,8 @@ internal static class DibFile
                 error);
         }
     }
+
+    /// <summary>A line with only a comment, in any language that a cell can have.</summary>
+    [GeneratedRegex(@"^[ \t]*(//|#|%%|--|<!--)[ \t]*(?<tag>\w+[-_]\w+)[ \t]*(-->)?[ \t\r]*$", RegexOptions.Multiline)]
+    private static partial Regex TagCommentRegex();
 }

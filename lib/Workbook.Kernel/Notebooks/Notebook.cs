@@ -79,6 +79,12 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
     /// <summary>Whether it is empty because a render keeps its text private.</summary>
     internal bool IsWithheld { get; init; }
 
+    /// <summary>Whether its code runs in a render, but is in no file that readers get.</summary>
+    internal bool IsPrivateCode { get; init; }
+
+    /// <summary>Whether it depends on such code, so that a page can't run it.</summary>
+    internal bool NeedsPrivateCode { get; init; }
+
     /// <summary>Whether nbgrader has marked it as an answer, and has not yet put its stub there.</summary>
     internal bool IsGradedAnswer { get; init; }
 
@@ -131,7 +137,8 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
     internal Cell WithoutTag(string tag) =>
         this with { Tags = [.. Tags.Where(other => !CellTag.IsAmong([other], tag))] };
 
-    /// <summary>A first line <c>// solution</c>, or Quarto's tag, perhaps after <c>#!</c> lines.</summary>
-    [GeneratedRegex(@"\A(\s|#!.*\n|//\|.*\n)*//(\s*|\|\s*tags:.*\b)solution\b", RegexOptions.IgnoreCase)]
+    /// <summary>A first comment “solution”, or Quarto's tag, perhaps after magic commands.</summary>
+    [GeneratedRegex(
+        @"\A(\s|#!.*\n|//\|.*\n)*(//[\s/*=#-]*|/\*[\s*=#-]*|//\|\s*tags:.*\b)solutions?\b", RegexOptions.IgnoreCase)]
     private static partial Regex SolutionLineRegex();
 }

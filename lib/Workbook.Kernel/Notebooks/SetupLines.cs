@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Workbook.Kernel.Notebooks;
 
 /// <summary>
-/// The <c>#r</c> and <c>using</c> lines that open a cell, and the library's set-up call. The page
-/// hides them.
+/// The <c>#r</c> and <c>using</c> lines that open a cell, and the library's set-up call. In a
+/// <c>.dib</c> file, a comment among them may stand for a tag.
 /// </summary>
 internal static partial class SetupLines
 {
@@ -15,6 +15,14 @@ internal static partial class SetupLines
     /// <summary>Whether the cell has nothing else.</summary>
     public static bool IsOnlySetup(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
 
-    [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;|[\w.]*NotebookSetup\.Run\(\);)\s*\n)+""")]
+    [GeneratedRegex(
+        """
+        \A(( \#r[ ]"[^"\n]*"
+            | using[ ](static[ ]|\w+[ ]=[ ])?[\w.]+;
+            | [\w.]*NotebookSetup\.Run\(\);
+            | //[ ]remove-(cell|input)
+        )\s*\n)+
+        """,
+        RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex SetupPattern();
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Workbook.Cells;
 using Workbook.Downloads;
 using Workbook.Draw;
@@ -8,7 +9,7 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>Runs a notebook for its page, and says what its author should know about that run.</summary>
-internal sealed class CellRunner(Course course, RunOptions limits, RunNotebook runNotebook)
+internal sealed partial class CellRunner(Course course, RunOptions limits, RunNotebook runNotebook)
 {
     /// <summary>Runs the cells. No result shows the paths of the author's folders.</summary>
     public async Task<NotebookRun> RunAsync(
@@ -48,7 +49,7 @@ internal sealed class CellRunner(Course course, RunOptions limits, RunNotebook r
     public static List<string> DescribeFailures(NotebookText text, NotebookRun run) =>
         [.. run.Cells.Index().Where(cell => cell.Item.Outcome == CellOutcome.Failed)
             .Select(cell => $"{text.Label}, cell {cell.Index + 1}: {DescribeReason(cell.Item)}"
-                + DescribeWithheldCode(text.Read(), cell.Item))];
+                + DescribeWithheldCode(text, cell.Item))];
 
     /// <summary>One sentence per missing dataset, and one each for a missing package or language.</summary>
     public static List<string> DescribeWarnings(NotebookText text, NotebookRun run) =>
@@ -77,13 +78,15 @@ internal sealed class CellRunner(Course course, RunOptions limits, RunNotebook r
         if (count == 0) yield break;
 
         yield return $"{text.Label}: {Words.Count(count, "cell")} did not run, because only C# runs here; "
-            + $"to show code without its results, give its cell the tag “{CellTag.SkipExecution}”.";
+            + $"to show code without its results, give its cell {CellTag.Describe(text.File, CellTag.SkipExecution)}.";
     }
 
-    private static string DescribeWithheldCode(Notebook notebook, CellRun failedCell)
+    private static string DescribeWithheldCode(NotebookText text, CellRun failedCell)
     {
-        var cellsAbove = notebook.Cells.TakeWhile(cell => cell.Id != failedCell.CellId);
-        return cellsAbove.Any(cell => cell is { IsWithheld: true, Kind: CellKind.Code })
+        var missingNames = failedCell.Outputs.OfType<ErrorOutput>()
+            .Select(error => MissingNameRegex().Match(error.Message).Groups["name"].Value);
+        var withheldNames = text.ListWithheldCode(failedCell.CellId).SelectMany(CellPlan.ListNamesAndMembers);
+        return withheldNames.Intersect(missingNames).Any(name => name.Length > 0)
             ? " It may need the code of a solution or a speaker's note above it, which is left out."
             : "";
     }
@@ -94,4 +97,8 @@ internal sealed class CellRunner(Course course, RunOptions limits, RunNotebook r
         var error = cell.Outputs.OfType<ErrorOutput>().FirstOrDefault();
         return error is null ? "It failed." : $"{error.Name}: {error.Message.Split('\n')[0]}";
     }
+
+    /// <summary>The compiler's words for an unknown variable, type or member.</summary>
+    [GeneratedRegex(@"(name|definition for) '(?<name>\w+)")]
+    private static partial Regex MissingNameRegex();
 }

@@ -37,7 +37,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             return RenderedLecture.WithoutRun(text, card) with
             {
                 CacheKey = pageKey,
-                ReadContent = () => (text.Read(), run.Read()),
+                ReadContent = () => ReadShown(text.Read(), run.Read()),
                 FromCache = true,
                 Facts = storedFacts.Facts,
                 RunWarnings = storedFacts.RunWarnings ?? [],
@@ -75,17 +75,17 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         try
         {
             var key = _keys.ComputeKey(text);
-            var notebook = text.Read();
             var card = CellRunner.CreateCard(text);
             var cachedRun = FindRun(text, key);
             var run = cachedRun?.Read() ?? await RunCellsAsync(text, progress, cancellationToken);
-            var lecture = RenderedLecture.WithoutRun(text, LectureReader.WithRun(card, run)) with
+            var shown = ShownCells.Of(text.Read(), run);
+            var lecture = RenderedLecture.WithoutRun(text, LectureReader.WithRun(card, shown.Run)) with
             {
-                ReadContent = () => (notebook, run),
+                ReadContent = () => (shown.Notebook, shown.Run),
                 Failures = CellRunner.DescribeFailures(text, run),
                 FromCache = cachedRun is not null,
                 Elapsed = run.Elapsed,
-                Facts = CourseFact.Of(notebook, run),
+                Facts = CourseFact.Of(shown.Notebook, shown.Run),
                 RunWarnings = CellRunner.DescribeWarnings(text, run),
             };
             if (lecture.Failures.Count > 0) return lecture;
@@ -131,6 +131,12 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         }
 
         return lecture with { Facts = facts.Facts, Mentions = facts.Mentions, RunWarnings = facts.RunWarnings ?? [] };
+    }
+
+    private static (Notebook, NotebookRun) ReadShown(Notebook notebook, NotebookRun run)
+    {
+        var shown = ShownCells.Of(notebook, run);
+        return (shown.Notebook, shown.Run);
     }
 
     private async Task<NotebookRun> RunCellsAsync(

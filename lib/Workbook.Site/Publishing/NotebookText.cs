@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
@@ -35,8 +36,13 @@ internal sealed class NotebookText
 
     public bool IsMarkdown => NotebookFile.IsMarkdown(File);
 
-    /// <summary>Changes with the file, and with the code that it loads. Empty if it can't be opened.</summary>
-    public string Hash => field ??= ReadOr("", () => TextHash.OfUtf8(_bytes.Value)) + ReadOr("", StampLoadedCode);
+    /// <summary>
+    /// Changes with the file, with the code that it loads, and with the cells that are private.
+    /// Empty if it can't be opened.
+    /// </summary>
+    public string Hash => field ??= ReadOr("", () => TextHash.OfUtf8(_bytes.Value))
+        + ReadOr("", StampLoadedCode)
+        + ReadOr("", () => $" {_publicCells.Value.Cells.Count(cell => cell.IsWithheld || cell.IsPrivateCode)}");
 
     /// <inheritdoc cref="PublicCells.WithheldSolutions"/>
     public int WithheldSolutions => ReadOr(0, () => _publicCells.Value.WithheldSolutions);
@@ -45,7 +51,7 @@ internal sealed class NotebookText
     public bool HasAuthorCode => ReadOr(false, () => _writtenCells.Value.Any(cell => cell.IsFilledCode)
         && !_course.Policy.WorkbookFiles.HasOurCode(_course.PublicPathOf(File), _writtenCells.Value));
 
-    /// <summary>The notebook as its page has it: see <see cref="PublicCells"/>.</summary>
+    /// <summary>The notebook as a render runs it: see <see cref="PublicCells"/>.</summary>
     /// <exception cref="NotebookException">The file can't be read, or must not be published.</exception>
     public Notebook Read()
     {
@@ -56,7 +62,25 @@ internal sealed class NotebookText
     /// <summary>The notebook as readers get it.</summary>
     /// <exception cref="NotebookException">The file can't be read, or must not be published.</exception>
     public byte[] CreateDownload() =>
-        KernelSecret.RemoveFrom(NotebookDownload.Create(File, _bytes.Value, _publicCells.Value.Cells));
+        KernelSecret.RemoveFrom(NotebookDownload.Create(File, _bytes.Value, ShownCells.RemoveCode(Read()).Cells));
+
+    /// <summary>The code that doesn't run, because it is private, above one of the cells.</summary>
+    public IEnumerable<string> ListWithheldCode(string cellId) =>
+        from cell in _writtenCells.Value.Zip(Read().Cells).TakeWhile(cell => cell.First.Id != cellId)
+        where cell.Second is { IsWithheld: true, Kind: CellKind.Code }
+        select cell.First.Source;
+
+    /// <summary>One sentence if removed code takes Run away from other cells; or null.</summary>
+    public string? DescribeLostRuns()
+    {
+        var count = ReadOr(0, () => _publicCells.Value.Cells.Count(
+            cell => cell.NeedsPrivateCode && !cell.HasTag(CellTag.RemoveCell, CellTag.RemoveInput)));
+        if (count == 0) return null;
+
+        return $"{Label}: readers can't run {Words.Count(count, "cell")} without your removed code; "
+            + $"to publish it in a fold, use {CellTag.Describe(File, CellTag.HideCell, CellTag.HideInput)}, "
+            + "or move any #r and using lines into a separate cell if only those are needed.";
+    }
 
     public DraftState ReadDraftState()
     {

@@ -1,3 +1,4 @@
+using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
 
@@ -5,7 +6,8 @@ namespace Workbook.Site.Publishing;
 
 /// <summary>
 /// A page's cells without their private parts. The run, the page, the search and the download all
-/// begin here, so none of them can show what this has taken out.
+/// begin here, so none of them can show what this has taken out. Removed code must still run, so it
+/// is only marked here, and <see cref="ShownCells"/> takes it out.
 /// </summary>
 /// <param name="Cells">
 /// The cells. A private one is empty, so that the others keep the numbers that the author sees.
@@ -25,14 +27,22 @@ internal sealed record PublicCells(IReadOnlyList<Cell> Cells, int WithheldSoluti
         var written = new Notebook(file, cells);
         var firstText = cells.FirstOrDefault(HasText);
         var publicCells = cells.Select(ToPublicCell).ToList();
+        if (course.Policy.RunsCells) MarkDependentCells(publicCells);
         return new(publicCells, cells.Count(IsWithheld));
 
         bool IsWithheld(Cell cell) => cell.IsSolution && !course.Policy.Publishes(path, cell);
 
+        int? FindHidingSetting(Cell cell) => cells.Any(HidingOptions.IsOrHoldsCode)
+            ? HidingOptions.FindInSettings(cell.Source[..(FindFrontMatter([cell])?.Length ?? 0)])
+            : null;
+
         Cell ToPublicCell(Cell cell)
         {
-            // Even a removed cell can say that the page is a draft.
-            var shown = ReferenceEquals(cell, firstText) ? WithoutFrontMatter(cell, course.LabelOf(file)) : cell;
+            // Even a removed cell can say that the page is a draft, or that its code is private.
+            var isFirstText = ReferenceEquals(cell, firstText);
+            if (isFirstText && FindHidingSetting(cell) is { } settingLine)
+                throw CreateError(cell, settingLine, DescribeHidingOption(file));
+            var shown = isFirstText ? WithoutFrontMatter(cell, course.LabelOf(file)) : cell;
             if (IsWithheld(cell) || IsRemoved(cell))
                 return new Cell(cell.Id, cell.Kind, Source: "", Tags: []) { IsWithheld = true };
 
@@ -44,6 +54,11 @@ internal sealed record PublicCells(IReadOnlyList<Cell> Cells, int WithheldSoluti
                 shown = shown with { Source = hiddenText.Remove() };
             }
 
+            if (HidingOptions.FindInCode(shown) is { } optionLine)
+                throw CreateError(cell, optionLine, DescribeHidingOption(file));
+            if (cell.IsFilledCode && cell.HasTag(CellTag.RemoveCell, CellTag.RemoveInput))
+                shown = shown with { IsPrivateCode = !course.Policy.KeepsForRun(cell) };
+
             if (SolutionMarks.FindHiddenTests(shown.Source) is { } testLine)
                 throw CreateError(cell, testLine, "hidden tests; publish the students' version of the assignment");
             if (course.Policy.Solutions == true || cell.IsSolution) return shown;
@@ -51,7 +66,8 @@ internal sealed record PublicCells(IReadOnlyList<Cell> Cells, int WithheldSoluti
             var solutionLine = cell.IsGradedAnswer ? 1 : SolutionMarks.FindLine(shown.Source);
             if (solutionLine is null) return shown;
 
-            var place = NotebookFile.IsMarkdown(file) ? "a file of its own" : "a cell with the tag “solution”";
+            var solutionMark = DibFile.IsDib(file) ? $"the first line “{CellTag.SolutionLine}”" : "the tag “solution”";
+            var place = NotebookFile.IsMarkdown(file) ? "a file of its own" : $"a cell with {solutionMark}";
             throw CreateError(
                 cell, solutionLine.Value, $"a solution; move that into {place}, or {course.Policy.SolutionsAdvice}");
         }
@@ -66,7 +82,23 @@ internal sealed record PublicCells(IReadOnlyList<Cell> Cells, int WithheldSoluti
 
     private static bool HasText(Cell cell) => !string.IsNullOrWhiteSpace(cell.Source);
 
-    /// <summary>Removed code stays, because the cells below it need it.</summary>
+    private static string DescribeHidingOption(string file) => NotebookFile.IsMarkdown(file)
+        ? "code that another tool would hide; delete the option and that code"
+        : "code or output that another tool would hide; replace the option with "
+            + CellTag.Describe(file, CellTag.RemoveCell, CellTag.RemoveInput, CellTag.RemoveOutput);
+
+    private static void MarkDependentCells(List<Cell> cells)
+    {
+        var privateCells = Enumerable.Range(0, cells.Count).Where(number => cells[number].IsPrivateCode).ToList();
+        if (privateCells.Count == 0) return;
+
+        var plan = new CellPlan(cells.Select(cell => Runs(cell) ? cell.Submission : ""));
+        foreach (var number in plan.ListDependentCells(privateCells).Where(number => Runs(cells[number])))
+            cells[number] = cells[number] with { NeedsPrivateCode = true };
+
+        static bool Runs(Cell cell) => cell is { IsFilledCode: true, WhyNotRun: null };
+    }
+
     private static bool IsRemoved(Cell cell) =>
         cell.IsSpeakerNote || (cell.Kind != CellKind.Code && cell.HasTag(CellTag.RemoveCell, CellTag.RemoveInput));
 

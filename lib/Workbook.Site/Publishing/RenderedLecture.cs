@@ -35,6 +35,9 @@ internal sealed record RenderedLecture(
     /// <inheritdoc cref="NotebookText.WithheldSolutions"/>
     public int WithheldSolutions { get; init; }
 
+    /// <inheritdoc cref="NotebookText.DescribeLostRuns"/>
+    public string? LostRunsNote { get; init; }
+
     /// <summary>Whether its only failure is that its file can't be read.</summary>
     public bool IsUnreadable { get; init; }
 
@@ -59,6 +62,7 @@ internal sealed record RenderedLecture(
         {
             SourceHash = text.Hash,
             WithheldSolutions = text.WithheldSolutions,
+            LostRunsNote = text.DescribeLostRuns(),
         };
 
     /// <summary>The same lecture with more failures.</summary>

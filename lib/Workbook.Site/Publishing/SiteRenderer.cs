@@ -259,6 +259,7 @@ public sealed class SiteRenderer
                 .. _course.Notes,
                 .. FileWarning.Summarize(ListedFiles.DescribeSkips(_course, listing.Listed)),
                 .. cellFiles.SelectMany(files => files.Notes),
+                .. lectures.Select(lecture => lecture.LostRunsNote).OfType<string>(),
                 .. _course.Policy.DescribeWithheld(lectures.Sum(lecture => lecture.WithheldSolutions)),
             ],
             NotebookCount = courseRun.CountedFiles.Count,

@@ -114,7 +114,8 @@ public static partial class LectureReader
         var codeCells = notebook.Cells.Where(cell => cell.IsFilledCode).ToList();
         var plan = new CellPlan(codeCells.Select(cell => cell.WhyNotRun is null ? cell.Submission : ""));
         var runsAllCells = course is not null && !course.IsFromWorkbook(notebook.Path);
-        var runnableIds = codeCells.Where((_, number) => plan.CanRunInPage(number, runsAllCells))
+        var runnableIds = codeCells
+            .Where((cell, number) => !cell.NeedsPrivateCode && plan.CanRunInPage(number, runsAllCells))
             .Select(cell => cell.Id).ToHashSet();
         runnableIds.ExceptWith(OutsideCell.FindAll(notebook).Select(outside => outside.Cell.Id));
         var runsById = run.Cells.DistinctBy(cell => cell.CellId)
@@ -184,6 +185,8 @@ public static partial class LectureReader
             {
                 var canRun = runnableIds.Contains(cell.Id) && cell.WhyNotRun is null;
                 var code = ReadCodeCell(cell, codeHtml!, cellRun, canRun, ids, outputs);
+                var isOurs = !runsAllCells && course?.Policy.WorkbookFiles.HasCode(cell) != false;
+                if (isOurs && IsSilentSetup(cell, code)) code = code with { IsInputRemoved = true };
                 return [exercises.PrepareCode(cell, code)];
             }
 
@@ -263,9 +266,6 @@ public static partial class LectureReader
         // No tag hides a failure.
         var hasFailed = run?.Outcome == CellOutcome.Failed;
         var isOutputRemoved = !hasFailed && cell.HasTag(CellTag.RemoveOutput, CellTag.RemoveCell);
-        // A remark about a package's version makes no sense without its line.
-        var hasRemark = run?.Outputs.Any(output => output is StreamOutput) == true;
-        var isOnlySetup = canRun && !hasRemark && SetupLines.IsOnlySetup(cell.Source);
         var isFolded = cell.IsSourceHidden || cell.HasTag(CellTag.HideInput);
         var blocks = isOutputRemoved || run is null ? [] : run.Outputs.Select(outputs.Read).ToArray();
         // In an exercise and in its solution, the reader comes for the code.
@@ -281,12 +281,16 @@ public static partial class LectureReader
             SetupLineCount = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
             OpensFile = cell.HasTag(CellTag.OwnFile),
-            IsInert = cell.WhyNotRun is not null || cell.Language is not null,
-            IsInputRemoved = !hasFailed && (cell.HasTag(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
+            IsInert = cell.WhyNotRun is not null || cell.Language is not null || cell.NeedsPrivateCode,
+            IsInputRemoved = !hasFailed && cell.HasTag(CellTag.RemoveInput, CellTag.RemoveCell),
             IsIllustration = !isAboutCode && blocks.Any(IsPicture),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.HasTag(CellTag.HideOutput)),
         };
     }
+
+    /// <summary>Our lectures don't show such a cell. An author may write about theirs.</summary>
+    private static bool IsSilentSetup(Cell cell, CodeCellBlock code) =>
+        code is { CanRun: true, Outputs: [], Outcome: not CellOutcome.Failed } && SetupLines.IsOnlySetup(cell.Source);
 
     /// <summary>A table is no picture, even if its rows hold some.</summary>
     private static bool IsPicture(OutputBlock output) =>

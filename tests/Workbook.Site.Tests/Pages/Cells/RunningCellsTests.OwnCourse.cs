@@ -46,6 +46,7 @@ public sealed partial class RunningCellsTests
         Assert.Contains("To publish one", await RunAsync("computed"));
         Assert.Contains("Error in an earlier cell", await RunAsync("blocked"));
         Assert.Equal("6", (await RunAsync("free")).Trim());
+        await Assertions.Expect(new CellOnPage(open.Page, "locked").Run).ToHaveCountAsync(0);
         await RunAsync("xml");
         Assert.DoesNotContain("files:", await open.Page.Locator("#cell-xml").InnerTextAsync());
 
@@ -81,6 +82,8 @@ public sealed partial class RunningCellsTests
             Code("magic", "#!time\nusing static System.Math;\nvar timed = Twice(servers);"),
             Code("computed", """var text = File.ReadAllText($"data/{1 * servers}.txt");"""),
             Code("blocked", "text"),
+            Code("removed", "var key = 42;", CellTag.RemoveCell),
+            Code("locked", "key"),
             Code("free", "Abs(servers) + 1"),
         ]);
 

@@ -74,7 +74,7 @@ public sealed class OrdinaryPageTests(SiteInBrowser site)
         Assert.Equal(900, await page.EvaluateAsync<int>("document.querySelector('.prose img').naturalWidth"));
         Assert.True(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
         Assert.Equal(
-            "outB inC inD inF outF inG",
+            "outB inC inD inF inG",
             string.Join(' ', Regex.Matches(await page.InnerTextAsync("article"), @"\b(in|out)[A-Z]\b")));
         Assert.Equal("inA,inB,inC,inD,inE,inF,", await page.EvaluateAsync<string>("cellText.sources().join()"));
         Assert.Empty(open.RequestsElsewhere.Concat(open.Complaints));
