@@ -22,6 +22,7 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
     private readonly SortedDictionary<string, string> _addressesByName = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _linkedPages = new(StringComparer.Ordinal);
     private readonly List<FileWarning> _warnings = [];
+    private readonly NearbyCopies _copies = new(course, notebook);
     private long _byteCount;
 
     /// <summary>The files that the page holds, from the notebook's folder on.</summary>
@@ -42,18 +43,14 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
 
     private static bool IsHtml(string file) => Path.GetExtension(file).ToLowerInvariant() is ".html" or ".htm";
 
-    /// <summary>The HTML that a tool has made of a text may show all that a page withholds.</summary>
-    private static bool IsExport(string file) => IsHtml(file) && File.Exists(file)
-        && Directory.EnumerateFiles(Path.GetDirectoryName(file)!, $"{Path.GetFileNameWithoutExtension(file)}.*")
-            .Any(CourseFolder.IsText);
-
-    private PageLink ResolveFrom(string folder, string url, string path, string fragment, string element)
+    private PageLink ResolveFrom(
+        string folder, string url, string path, string fragment, string element, bool isPart = false)
     {
         if (path.Any(char.IsControl)) return new(url, Href: "", Problem: "names no file; correct it");
 
         var file = Path.GetFullPath(Path.Join(folder, path.Replace('\\', '/')));
         var isFrame = element is "iframe" or "embed" or "object";
-        if (isFrame && (CourseFolder.IsText(file) || IsExport(file)))
+        if (isFrame && CourseFolder.IsText(file))
             return new(url, Href: "", Problem: "leads to a page, which a single file can't show; make a course");
         if (file == notebook) return new(url, fragment.Length > 0 ? fragment : "#top");
 
@@ -69,6 +66,8 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
             return new(url, PageLinks.LeftOutHref);
         }
 
+        if ((isFrame || isPart) && _copies.IsCopy(file))
+            return new(url, Href: "", Problem: "looks like a copy of a page; remove the link, or rename the file");
         if (_addressesByName.TryGetValue(name, out var address)) return new(url, address + fragment, name);
 
         var publicPath = course.Policy.AuthorPrefix + pathFromTop;
@@ -122,7 +121,8 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
         var folder = Path.GetDirectoryName(file)!;
         var links = new PageLinks(new HashSet<string>())
         {
-            Resolver = (url, path, fragment, element) => ResolveFrom(folder, url, path, fragment, element),
+            Resolver = (url, path, fragment, element) =>
+                ResolveFrom(folder, url, path, fragment, element, isPart: true),
         };
         var rewritten = FileParts.Rewrite(file, text, links);
         _warnings.AddRange(from link in links.All where link.Problem is not null select link.Warn(name, link.Problem!));

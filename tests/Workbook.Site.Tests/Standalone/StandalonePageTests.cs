@@ -150,6 +150,25 @@ public sealed class StandalonePageTests : IDisposable
         Assert.DoesNotContain(Secret, ReadEverything(result.Page));
     }
 
+    [Theory]
+    [InlineData("exam (1).html")]
+    [InlineData("Exam.slides.html")]
+    [InlineData("exam.pdf")]
+    [InlineData("exam.ipynb.bak")]
+    [InlineData("old/exam.html")]
+    [InlineData("old/quiz.html")]
+    public async Task No_frame_brings_a_copy_of_a_page(string name)
+    {
+        foreach (var file in (string[])["exam.md", "old/quiz.md", name]) _folder.Write(file, $"{Secret} in {file}");
+        _folder.Write("demo.html", $"Plugh <script src='{name}'></script><iframe src='{name}'></iframe>");
+        var frames = $"<iframe src='demo.html'></iframe><iframe src='{name}'></iframe>";
+
+        var result = await _folder.RenderAsync(_folder.Write("mine.md", frames));
+
+        Assert.Equal(["demo.html"], result.EmbeddedFiles);
+        Assert.DoesNotContain(Secret, ReadEverything(result.Page));
+    }
+
     [Fact]
     public async Task A_script_in_the_authors_own_folder_lib_is_embedded()
     {

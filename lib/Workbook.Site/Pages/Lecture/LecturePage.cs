@@ -193,6 +193,9 @@ public sealed record CodeCellBlock(
     /// </summary>
     public bool CanRun { get; init; }
 
+    /// <summary>Whether it can't run in the page, because the author has removed code.</summary>
+    public bool NeedsRemovedCode { get; init; }
+
     /// <summary>
     /// Its role in a lab's workbench (<c>code</c>, <c>tests</c> or <c>stage</c>), and its name.
     /// </summary>

@@ -278,6 +278,7 @@ public static partial class LectureReader
             id, html.TrimEnd(), lines, isFolded, KindOf(cell), outcome, run?.Reason, duration, blocks)
         {
             CanRun = canRun,
+            NeedsRemovedCode = cell.NeedsPrivateCode,
             SetupLineCount = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
             OpensFile = cell.HasTag(CellTag.OwnFile),

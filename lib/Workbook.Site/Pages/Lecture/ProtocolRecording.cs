@@ -26,7 +26,7 @@ public sealed record ProtocolRecording(IReadOnlyList<string> Sources, CellRun Ch
         var cellCount = notebook.Cells.ToList().IndexOf(section.Check) + 1;
         var sources = notebook.Cells.Take(cellCount)
             .Where(cell => cell.Kind == CellKind.Code && !string.IsNullOrWhiteSpace(cell.Source))
-            .Select(cell => cell.WhyNotRun is null ? cell.Submission.TrimEnd() : "")
+            .Select(cell => cell is { WhyNotRun: null, NeedsPrivateCode: false } ? cell.Submission.TrimEnd() : "")
             .ToList();
 
         var checkIndex = sources.Count - 1;

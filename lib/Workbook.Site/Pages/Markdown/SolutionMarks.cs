@@ -43,8 +43,9 @@ internal static partial class SolutionMarks
     [GeneratedRegex(
         """
         (?-i: (?<!`)BEGIN[ ]SOLUTION )                      # nbgrader and Otter
-        | //[ \t]*solution[ \t\r:.]*$                       # the word alone, in any comment
-        | //(?<=(\A|(```|~~~).*\n)\s*//)[ \t]*solution\b    # the start of a file or a code block
+        | //[ \t]*solutions?[ \t\r:.]*$                     # the word alone, in any comment
+        | /\*[\s*]*solutions?[\s:.*]*\*/
+        | /[/*](?<=(\A|(```|~~~).*\n)\s*/[/*])[ \t*]*solutions?\b # the start of a file or a code block
         | <summary>(\s|<\w+>)*solutions?[\s:.]*<            # a fold
         | ^```+[ ]*\{solution\b                             # MyST
         | ^[ \t>*-]*:::+[ \t]*(\{[.]?|\{\#(?=sol-))?sol(ution)?\b # Pandoc and Quarto
