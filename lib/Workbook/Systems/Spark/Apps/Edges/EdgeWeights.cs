@@ -138,7 +138,8 @@ internal sealed class EdgeWeights(EdgeOptions options, EdgeDoubts doubts)
         public void Count(ByteString field, int line)
         {
             if (field.Length == 0) return;
-            if (!double.TryParse(field.Span, CultureInfo.InvariantCulture, out _))
+            var beginsWithLetter = char.IsAsciiLetter((char)field.Span[0]);
+            if (beginsWithLetter || !double.TryParse(field.Span, CultureInfo.InvariantCulture, out _))
             {
                 _texts++;
                 return;
