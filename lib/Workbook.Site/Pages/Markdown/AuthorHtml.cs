@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using System.Text.RegularExpressions;
 using Markdig.Renderers;
 using Markdig.Renderers.Html;
@@ -9,41 +10,51 @@ namespace Workbook.Site.Pages;
 
 /// <summary>
 /// The HTML in one text. Its author is trusted, so every element works. Addresses are rewritten,
-/// comments vanish, and tags are balanced, so that a forgotten one can't break the page's frame.
+/// formulas are marked, and comments vanish. Tags are balanced, so that a forgotten one can't break
+/// the page's frame.
 /// </summary>
 /// <param name="markdown">The whole text.</param>
 /// <param name="links">Rewrites the addresses.</param>
 internal sealed partial class AuthorHtml(string markdown, PageLinks links)
 {
     private readonly List<string> _openElements = [];
+    private readonly HashSet<string> _endTags = ListEndTags(markdown);
 
     /// <summary>The end tags of the elements that are still open.</summary>
     public string MissingEndTags =>
         string.Concat(Enumerable.Reverse(_openElements).Select(name => $"</{name}>"));
 
+    /// <summary>The names of a text's end tags.</summary>
+    public static HashSet<string> ListEndTags(string markdown) =>
+        [.. EndTagRegex().Matches(markdown).Select(tag => tag.Groups["name"].Value)];
+
     /// <summary>Finds words that only look like tags, as in <c>List&lt;T&gt;</c>.</summary>
-    public static IEnumerable<Match> FindFalseTags(string html, string markdown) =>
-        TagRegex().Matches(html).Where(tag => IsFalseTag(tag, markdown));
+    public static IEnumerable<Match> FindFalseTags(string html, HashSet<string> endTags) =>
+        TagRegex().Matches(html).Where(tag => IsFalseTag(tag, endTags));
 
     /// <summary>The words that a reader sees.</summary>
     public static string StripTags(string html) => WebUtility.HtmlDecode(TagRegex().Replace(html, " ")).Trim();
 
-    /// <summary>The words of a block's <c>h1</c>; null when it has none.</summary>
-    public static string? FindTitle(HtmlBlock block)
+    /// <summary>The first heading in a block; null when it has none with words.</summary>
+    public static (int Level, string Text)? FindHeading(HtmlBlock block)
     {
         var html = block.Lines.ToString();
-        if (HtmlTag.Find(html, "<h1").FirstOrDefault(tag => tag.Token.Name == "h1") is not { } start) return null;
+        var start = HtmlTag.Find(html, "<h").FirstOrDefault(tag => tag.Token.Name is ['h', >= '1' and <= '6']);
+        if (start is null) return null;
 
-        var element = TitleRegex().Match(html, start.Place.Start.Value);
-        var title = StripTags(element.Value);
-        return title.Length > 0 ? title : null;
+        var text = StripTags(HeadingRegex().Match(html, start.Place.Start.Value).Value);
+        return text.Length > 0 ? (start.Token.Name[1] - '0', text) : null;
     }
+
+    /// <summary>The text with the first heading of one of its blocks at level 1.</summary>
+    public static string RaiseHeading(string markdown, HtmlBlock block) =>
+        HeadingRegex().Replace(markdown, "<h1${rest}</h1>", count: 1, block.Span.Start);
 
     /// <summary>Whether a tag or a comment begins there, outside any script or attribute.</summary>
     public static bool BeginsTag(string markdown, int blockStart, int position) =>
-        TagRegex().Matches(markdown, blockStart).Any(tag => tag.Index == position);
+        TagRegex().Matches(markdown, blockStart).FirstOrDefault(tag => tag.Index >= position)?.Index == position;
 
-    private static bool IsFalseTag(Match tag, string markdown)
+    private static bool IsFalseTag(Match tag, HashSet<string> endTags)
     {
         var name = tag.Groups["name"].Value;
         if (name.Length == 0 || tag.ValueSpan.ContainsAny('=', '/')) return false;
@@ -52,17 +63,35 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         if (name is "base" or "input" or "link" or "source") return true;
         // Authors often leave these open, and they do mean them as HTML.
         if (OptionalEndTagRegex().IsMatch(name) || name is "div" or "center" or "details") return false;
-        return !Regex.IsMatch(markdown, $@"</(?:{name}|{name.ToUpperInvariant()})\s*>");
+        return !endTags.Contains(name) && !endTags.Contains(name.ToUpperInvariant());
     }
 
-    private string Rewrite(string html) => TagRegex().Replace(html, RewriteTag);
+    private string Rewrite(string html)
+    {
+        var result = new StringBuilder();
+        var copiedEnd = 0;
+        foreach (var tag in TagRegex().Matches(html).Where(tag => !IsFalseTag(tag, _endTags)))
+        {
+            result.Append(RewriteText(html[copiedEnd..tag.Index])).Append(RewriteTag(tag));
+            copiedEnd = tag.Index + tag.Length;
+        }
+
+        return result.Append(RewriteText(html[copiedEnd..])).ToString();
+    }
+
+    /// <summary>Code has no formulas, and a drawing or a menu can't show their elements.</summary>
+    private string RewriteText(string text)
+    {
+        var escapedText = TagRegex().Replace(text, falseTag => WebUtility.HtmlEncode(falseTag.Value));
+        var isLiteral = _openElements.Exists(name => name is "pre" or "code" or "svg" or "math" or "select");
+        return isLiteral ? escapedText : Formulas.MarkInHtml(escapedText);
+    }
 
     private string RewriteTag(Match tag)
     {
         var name = tag.Groups["name"].Value.ToLowerInvariant();
         var isComment = name.Length == 0;
         if (isComment) return "";
-        if (IsFalseTag(tag, markdown)) return WebUtility.HtmlEncode(tag.Value);
 
         var html = RewriteAttributes(tag.Groups["tag"].Value);
         var codeAndEndTag = tag.Groups["code"];
@@ -109,13 +138,16 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         RegexOptions.Singleline | RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex TagRegex();
 
+    [GeneratedRegex(@"</(?<name>[A-Za-z][A-Za-z0-9-]*)\s*>")]
+    private static partial Regex EndTagRegex();
+
     /// <summary>HTML's void elements, and those whose end tag is optional.</summary>
     [GeneratedRegex(
         "^(?:area|base|(?i:br|hr)|col|embed|img|input|link|meta|source|track|wbr|p|li|d[dt]|t[dhr]|t(?:head|body))$")]
     private static partial Regex OptionalEndTagRegex();
 
-    [GeneratedRegex(@"<h1\b.*?</h1>", RegexOptions.Singleline | RegexOptions.IgnoreCase)]
-    private static partial Regex TitleRegex();
+    [GeneratedRegex(@"<h[1-6]\b(?<rest>.*?)</h[1-6]>", RegexOptions.Singleline | RegexOptions.IgnoreCase)]
+    private static partial Regex HeadingRegex();
 
     internal sealed class BlockRenderer(AuthorHtml html) : HtmlObjectRenderer<HtmlBlock>
     {

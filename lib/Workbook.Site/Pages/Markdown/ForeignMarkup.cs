@@ -50,27 +50,34 @@ internal static partial class ForeignMarkup
 
     private static IEnumerable<Finding> FindProblems(Cell cell) => cell.Kind switch
     {
-        CellKind.Markdown =>
-            GitHubMarkdown.Parse(cell.Source).Descendants().SelectMany(part => FindProblems(part, cell)),
+        CellKind.Markdown => FindProblems(GitHubMarkdown.RemovePictureBytes(cell.Source)),
         CellKind.Code => FindMatches(UnsupportedMarkup, cell.Source, firstLine: 0, CellOptionRegex().Matches),
         _ => [],
     };
 
-    private static IEnumerable<Finding> FindProblems(MarkdownObject part, Cell cell) => part switch
+    private static IEnumerable<Finding> FindProblems(string markdown)
     {
-        FencedCodeBlock { Info: ['{', ..] or "mermaid" } fence =>
-            [new(UnsupportedMarkup, $"```{fence.Info}", part.Line)],
-        FalseTag tag => [new(TagLikeText, tag.Content.ToString(), part.Line)],
-        HtmlBlock html => FindHtmlProblems(html, cell.Source),
-        Table table => FindLongRows(table, cell.Source.Split('\n')),
-        LeafBlock { Inline: { } text } => FindDirectives(text, part.Line),
-        _ => [],
-    };
+        var lines = markdown.Split('\n');
+        var endTags = AuthorHtml.ListEndTags(markdown);
+        return GitHubMarkdown.Parse(markdown).Descendants().SelectMany(part => FindProblems(part, endTags, lines));
+    }
 
-    private static IEnumerable<Finding> FindHtmlProblems(HtmlBlock block, string markdown)
+    private static IEnumerable<Finding> FindProblems(MarkdownObject part, HashSet<string> endTags, string[] lines) =>
+        part switch
+        {
+            FencedCodeBlock { Info: ['{', ..] or "mermaid" } fence =>
+                [new(UnsupportedMarkup, $"```{fence.Info}", part.Line)],
+            FalseTag tag => [new(TagLikeText, tag.Content.ToString(), part.Line)],
+            HtmlBlock html => FindHtmlProblems(html, endTags),
+            Table table => FindLongRows(table, lines),
+            LeafBlock { Inline: { } text } => FindDirectives(text, part.Line),
+            _ => [],
+        };
+
+    private static IEnumerable<Finding> FindHtmlProblems(HtmlBlock block, HashSet<string> endTags)
     {
         var html = block.Lines.ToString();
-        var falseTags = FindMatches(TagLikeText, html, block.Line, text => AuthorHtml.FindFalseTags(text, markdown));
+        var falseTags = FindMatches(TagLikeText, html, block.Line, text => AuthorHtml.FindFalseTags(text, endTags));
         var openComments = FindMatches(OpenComment, html, block.Line, EndlessCommentRegex().Matches);
         return falseTags.Concat(openComments);
     }

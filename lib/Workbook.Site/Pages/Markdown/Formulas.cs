@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using System.Text.RegularExpressions;
 using Markdig;
 using Markdig.Helpers;
@@ -13,11 +14,14 @@ namespace Workbook.Site.Pages;
 /// <summary>A formula in TeX. MathJax typesets it in the browser (<c>formulas.js</c>).</summary>
 internal sealed class Formula(string tex, bool isDisplayed) : LeafInline
 {
+    /// <summary>How the element of each formula begins.</summary>
+    public const string HtmlStart = "<span class=\"formula";
+
     public string Tex => tex;
 
     public string Html => isDisplayed
-        ? $"<span class=\"formula displayed\">$${WebUtility.HtmlEncode(tex)}$$</span>"
-        : $"<span class=\"formula\">${WebUtility.HtmlEncode(tex)}$</span>";
+        ? $"{HtmlStart} displayed\">$${WebUtility.HtmlEncode(tex)}$$</span>"
+        : $"{HtmlStart}\">${WebUtility.HtmlEncode(tex)}$</span>";
 }
 
 /// <summary>
@@ -34,6 +38,65 @@ internal sealed partial class Formulas : IMarkdownExtension
 
     public void Setup(MarkdownPipeline pipeline, IMarkdownRenderer renderer) =>
         renderer.ObjectRenderers.AddRange([new FormulaRenderer(), new LinesRenderer()]);
+
+    /// <summary>Marks the formulas in the text between two tags of an author's HTML.</summary>
+    public static string MarkInHtml(string text)
+    {
+        var html = new StringBuilder();
+        var copiedEnd = 0;
+        foreach (var sign in SignInHtmlRegex().EnumerateMatches(text))
+        {
+            if (sign.Index < copiedEnd) continue;
+
+            html.Append(text.AsSpan(copiedEnd..sign.Index));
+            copiedEnd = sign.Index;
+            if (text.AsSpan(sign.Index).StartsWith(@"\$", StringComparison.Ordinal))
+            {
+                html.Append('$');
+                copiedEnd += sign.Length;
+            }
+            else if (Read(new StringSlice(text, sign.Index, text.Length - 1), isInHtml: true) is { } formula)
+            {
+                html.Append(formula.Html);
+                copiedEnd += formula.Span.Length;
+            }
+        }
+
+        return html.Append(text.AsSpan(copiedEnd)).ToString();
+    }
+
+    /// <summary>The formula that begins a slice, with its place in the text; or null.</summary>
+    private static Formula? Read(StringSlice slice, bool isInHtml)
+    {
+        var match = DisplayedFormulaRegex().Match(slice.Text, slice.Start, slice.Length);
+        var isDisplayed = match.Success;
+        if (!match.Success) match = InlineFormulaRegex().Match(slice.Text, slice.Start, slice.Length);
+        if (!match.Success && isInHtml)
+        {
+            match = BracketsInHtmlRegex().Match(slice.Text, slice.Start, slice.Length);
+            isDisplayed = slice.PeekChar() == '[';
+        }
+
+        if (!match.Success) return null;
+
+        // A dollar after a digit ends a price, as in "5$", unless obvious TeX follows.
+        var tex = match.Groups["tex"].Value;
+        var followsDigit = slice.CurrentChar == '$' && char.IsDigit(slice.PeekCharExtra(-1));
+        var isObviousTex = tex.StartsWith('\\') || tex.StartsWith('^');
+        if (!isDisplayed && followsDigit && !isObviousTex) return null;
+
+        return new(isInHtml ? WebUtility.HtmlDecode(tex) : tex, isDisplayed)
+        {
+            Span = new SourceSpan(slice.Start, slice.Start + match.Length - 1),
+        };
+    }
+
+    [GeneratedRegex(@"\\\$|[$\\]")]
+    private static partial Regex SignInHtmlRegex();
+
+    /// <summary>Markdown takes no backslash from HTML, so one is enough there.</summary>
+    [GeneratedRegex(@"\A\\(?:\((?<tex>.+?)\\\)|\[(?<tex>.+?)\\\])", RegexOptions.Singleline)]
+    private static partial Regex BracketsInHtmlRegex();
 
     /// <summary><c>$$…$$</c>, <c>\\[…\\]</c>, or <c>\begin{name}…\end{name}</c>.</summary>
     [GeneratedRegex(
@@ -54,6 +117,7 @@ internal sealed partial class Formulas : IMarkdownExtension
         \A(?: \$ (?!\s) (?<tex>(?:\\.|[^\\$`])+) (?<!\s) \$ (?!\d)
             | \$ [ ] (?=\w[ ]\$|[^$]*[\\^_=]) (?<tex>[^$`\n]+) [ ] \$ (?![ ]?\d)
             | \$` (?<tex>[^`]+) `\$
+            | (?<tex> \\(?:eq)?ref\{[^{}]+\} )
             | \\\\\( (?<tex>.+?) \\\\\) )
         """,
         RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
@@ -66,25 +130,15 @@ internal sealed partial class Formulas : IMarkdownExtension
     {
         public override bool Match(InlineProcessor processor, ref StringSlice slice)
         {
-            var match = DisplayedFormulaRegex().Match(slice.Text, slice.Start, slice.Length);
-            var isDisplayed = match.Success;
-            if (!isDisplayed) match = InlineFormulaRegex().Match(slice.Text, slice.Start, slice.Length);
-            var tex = match.Groups["tex"].Value;
-            if (!match.Success) return false;
+            if (Read(slice, isInHtml: false) is not { } formula) return false;
 
-            // A dollar after a digit ends a price, as in "5$", unless obvious TeX follows.
-            var followsDigit = char.IsDigit(slice.PeekCharExtra(-1));
-            var isObviousTex = tex.StartsWith('\\') || tex.StartsWith('^');
-            if (!isDisplayed && followsDigit && !isObviousTex) return false;
-
+            var length = formula.Span.Length;
             var start = processor.GetSourcePosition(slice.Start, out var line, out var column);
-            processor.Inline = new Formula(tex, isDisplayed)
-            {
-                Span = new SourceSpan(start, start + match.Length - 1),
-                Line = line,
-                Column = column,
-            };
-            slice.Start += match.Length;
+            formula.Span = new SourceSpan(start, start + length - 1);
+            formula.Line = line;
+            formula.Column = column;
+            processor.Inline = formula;
+            slice.Start += length;
             return true;
         }
     }

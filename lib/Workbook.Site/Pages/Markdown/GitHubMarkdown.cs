@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Markdig;
 using Markdig.Extensions.AutoLinks;
 using Markdig.Extensions.EmphasisExtras;
@@ -8,7 +9,7 @@ using Markdig.Syntax.Inlines;
 namespace Workbook.Site.Pages;
 
 /// <summary>Parses GitHub's Markdown, with Jupyter's formulas.</summary>
-internal static class GitHubMarkdown
+internal static partial class GitHubMarkdown
 {
     public static readonly MarkdownPipeline Pipeline = BuildPipeline(new() { UseGfmRules = true });
 
@@ -19,9 +20,10 @@ internal static class GitHubMarkdown
     public static MarkdownDocument Parse(string markdown)
     {
         var document = ParseWithoutLongComments(markdown);
+        var endTags = AuthorHtml.ListEndTags(markdown);
         foreach (var html in document.Descendants<HtmlInline>().ToList())
         {
-            if (AuthorHtml.FindFalseTags(html.Tag, markdown).Any())
+            if (AuthorHtml.FindFalseTags(html.Tag, endTags).Any())
                 html.ReplaceBy(new FalseTag(html.Tag) { Line = html.Line });
         }
 
@@ -40,6 +42,12 @@ internal static class GitHubMarkdown
             return null;
         }
     }
+
+    /// <summary>The text without its pictures' Base64. Each line keeps its number.</summary>
+    public static string RemovePictureBytes(string markdown) => Base64Regex().Replace(markdown, ";base64,");
+
+    [GeneratedRegex(";base64,[A-Za-z0-9+/=]+")]
+    private static partial Regex Base64Regex();
 
     /// <summary>
     /// A blank line ends a block of HTML, but a browser hides a comment up to its end. Such a

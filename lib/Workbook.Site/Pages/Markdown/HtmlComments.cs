@@ -1,3 +1,4 @@
+using System.Text;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
 
@@ -17,17 +18,24 @@ internal static class HtmlComments
     {
         if (!markdown.Contains(StartMark, StringComparison.Ordinal)) return markdown;
 
-        var comments = Find(GitHubMarkdown.TryParse(markdown) ?? [], markdown);
-        return comments.Reverse().Aggregate(markdown, (text, comment) => text.Remove(comment.Start, comment.Length));
+        var text = new StringBuilder();
+        var copiedEnd = 0;
+        foreach (var comment in Find(GitHubMarkdown.TryParse(markdown) ?? [], markdown))
+        {
+            text.Append(markdown.AsSpan(copiedEnd..comment.Start));
+            copiedEnd = comment.End + 1;
+        }
+
+        return text.Append(markdown.AsSpan(copiedEnd)).ToString();
     }
 
     /// <summary>The first comment that the parser has taken apart, or for text; or null.</summary>
     public static Range? FindUnparsed(MarkdownDocument document, string markdown)
     {
-        var html = document.Descendants().Where(part => part is HtmlBlock or HtmlInline);
+        var html = new Parts(document, part => part is HtmlBlock or HtmlInline);
         foreach (var comment in Find(document, markdown))
         {
-            if (!html.Any(part => Contains(part.Span, comment.Start) && Contains(part.Span, comment.End)))
+            if (html.At(comment.Start) is not { } part || part.Span.End < comment.End)
                 return comment.Start..(comment.End + 1);
         }
 
@@ -37,20 +45,20 @@ internal static class HtmlComments
     /// <summary>The places of a text's comments.</summary>
     public static IEnumerable<SourceSpan> Find(MarkdownDocument document, string markdown)
     {
+        var owners = new Parts(document, part => part is CodeBlock or CodeInline or HtmlBlock);
         var start = markdown.IndexOf(StartMark, StringComparison.Ordinal);
         while (start >= 0)
         {
-            var end = FindEnd(document, markdown, start);
+            var end = FindEnd(owners, markdown, start);
             if (end is not null) yield return new SourceSpan(start, end.Value - 1);
             start = markdown.IndexOf(StartMark, end ?? start + 1, StringComparison.Ordinal);
         }
     }
 
     /// <summary>The position after a comment; null if this start mark begins none.</summary>
-    private static int? FindEnd(MarkdownDocument document, string markdown, int start)
+    private static int? FindEnd(Parts owners, string markdown, int start)
     {
-        var owner = document.Descendants()
-            .FirstOrDefault(part => part is CodeBlock or CodeInline or HtmlBlock && Contains(part.Span, start));
+        var owner = owners.At(start);
         var isComment = owner switch
         {
             HtmlBlock block => AuthorHtml.BeginsTag(markdown, block.Span.Start, start),
@@ -61,7 +69,7 @@ internal static class HtmlComments
 
         var end = markdown.IndexOf(EndMark, start, StringComparison.Ordinal);
         // A stray mark in prose must not pair up with an arrow in later code, such as a diagram.
-        while (owner is null && end >= 0 && IsInClosedCode(document, end))
+        while (owner is null && end >= 0 && IsClosedCode(owners.At(end)))
             end = markdown.IndexOf(EndMark, end + 1, StringComparison.Ordinal);
         if (end >= 0) return end + EndMark.Length;
 
@@ -69,8 +77,22 @@ internal static class HtmlComments
         return owner is null ? null : Math.Min(owner.Span.End + 1, markdown.Length);
     }
 
-    private static bool IsInClosedCode(MarkdownDocument document, int position) => document.Descendants().Any(part =>
-        part is CodeInline or FencedCodeBlock { ClosingFencedCharCount: > 0 } && Contains(part.Span, position));
+    private static bool IsClosedCode(MarkdownObject? part) =>
+        part is CodeInline or FencedCodeBlock { ClosingFencedCharCount: > 0 };
 
-    private static bool Contains(SourceSpan span, int position) => span.Start <= position && position <= span.End;
+    /// <summary>Parts of a document that don't overlap, sorted by their places.</summary>
+    private sealed class Parts(MarkdownDocument document, Func<MarkdownObject, bool> isWanted)
+    {
+        private MarkdownObject[] Sorted =>
+            field ??= [.. document.Descendants().Where(isWanted).OrderBy(part => part.Span.Start)];
+
+        private int[] Starts => field ??= [.. Sorted.Select(part => part.Span.Start)];
+
+        public MarkdownObject? At(int position)
+        {
+            var index = Array.BinarySearch(Starts, position);
+            var part = Sorted.ElementAtOrDefault(index >= 0 ? index : ~index - 1);
+            return position <= part?.Span.End ? part : null;
+        }
+    }
 }

@@ -9,6 +9,7 @@ using Markdig.Renderers.Html.Inlines;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
 using Workbook.Cells;
+using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Site.Pages;
 
@@ -69,7 +70,7 @@ internal sealed partial class MarkdownText
         using var writer = new StringWriter();
         var html = new AuthorHtml(markdown, _links);
         CreateRenderer(writer, html).Render(Parse(markdown, isIndexed: !isOutput, linksTerms));
-        return PageLinks.Unlink(writer + html.MissingEndTags);
+        return Finish(writer + html.MissingEndTags);
     }
 
     /// <summary>
@@ -89,7 +90,7 @@ internal sealed partial class MarkdownText
             {
                 EndSection();
                 renderer.Render(heading);
-                top = new TextHeading(heading.Level, GetHeadingText(heading), PageLinks.Unlink(writer.ToString()));
+                top = new TextHeading(heading.Level, GetHeadingText(heading), Finish(writer.ToString()));
             }
             else
             {
@@ -103,7 +104,7 @@ internal sealed partial class MarkdownText
 
         void EndSection()
         {
-            if (writer.GetStringBuilder().Length > 0) sections.Add((top, PageLinks.Unlink(writer.ToString())));
+            if (writer.GetStringBuilder().Length > 0) sections.Add((top, Finish(writer.ToString())));
             writer.GetStringBuilder().Clear();
         }
     }
@@ -119,22 +120,29 @@ internal sealed partial class MarkdownText
         // A backslash before the dot keeps a leading number from starting a list.
         var escapedMarkdown = ListNumberRegex().Replace(markdown, @"$0\");
         renderer.Render(Parse(escapedMarkdown, isIndexed: isSearched, linksTerms: false));
-        return PageLinks.Unlink(writer + html.MissingEndTags).Trim();
+        return Finish(writer + html.MissingEndTags).Trim();
     }
 
     /// <summary>The number of a choice like "10.", which would begin a list.</summary>
     [GeneratedRegex(@"\A\d+(?=\.(\s|\z))")]
     private static partial Regex ListNumberRegex();
 
+    private string Finish(string html)
+    {
+        HasFormula |= html.Contains(Formula.HtmlStart, StringComparison.Ordinal);
+        return PageLinks.Unlink(html);
+    }
+
     /// <summary>Only an indexed text enters the contents, the search and the glossary.</summary>
     private MarkdownDocument Parse(string markdown, bool isIndexed, bool linksTerms = true)
     {
         var document = GitHubMarkdown.Parse(markdown);
-        HasFormula |= document.Descendants().Any(part => part is Formula or FencedCodeBlock { Info: "math" });
         foreach (var block in document.Descendants<LeafBlock>())
         {
-            if (block is HeadingBlock heading) RegisterHeading(heading, isIndexed);
-            else if (isIndexed && FindTitle(block) is { } title) _headings.Add(new Heading(Level: 1, Id: "top", title));
+            if (block is HeadingBlock heading)
+                RegisterHeading(heading, isIndexed);
+            else if (isIndexed && ReadHeading(block) is (1, var title))
+                _headings.Add(new Heading(Level: 1, Id: "top", title));
         }
 
         if (isIndexed && _search is not null) AddSearchText(document, markdown, _search);
@@ -162,9 +170,9 @@ internal sealed partial class MarkdownText
     }
 
     /// <summary>
-    /// The plain text of the first heading of level 1 and of the first paragraph, or how they
-    /// begin; null where there is none. A paragraph that is all in italics is a byline, such as a
-    /// paper's citation, and does not count.
+    /// The plain text of the first heading and of the first paragraph, or how they begin; null
+    /// where there is none. A paragraph that is all in italics is a byline, such as a paper's
+    /// citation, and does not count.
     /// </summary>
     public static (string? Title, string? Summary) FindTitleAndSummary(IEnumerable<string> cells)
     {
@@ -172,8 +180,8 @@ internal sealed partial class MarkdownText
         string? summary = null;
         foreach (var cell in cells)
         {
-            var document = GitHubMarkdown.Parse(cell);
-            title ??= document.Descendants<LeafBlock>().Select(FindTitle).FirstOrDefault(text => text?.Length > 0);
+            var document = GitHubMarkdown.Parse(GitHubMarkdown.RemovePictureBytes(cell));
+            title ??= FindTitle(document) is { } block ? ReadHeading(block)?.Text : null;
             summary ??= document.OfType<ParagraphBlock>().Where(IsProse).Select(ToPlainText).FirstOrDefault();
             if (title is not null && summary is not null) break;
         }
@@ -186,22 +194,43 @@ internal sealed partial class MarkdownText
         from heading in GitHubMarkdown.TryParse(markdown)?.OfType<HeadingBlock>() ?? []
         select (heading.Level, GetHeadingText(heading));
 
-    /// <summary>Raises a text's first heading to level 1, unless the text has a title.</summary>
-    public static string EnsureTitle(string markdown)
+    /// <summary>Raises the first heading of a page's cells to level 1.</summary>
+    public static IReadOnlyList<Cell> EnsureTitle(IReadOnlyList<Cell> cells)
     {
-        if (GitHubMarkdown.TryParse(markdown) is not { } document) return markdown;
-        if (document.Descendants<LeafBlock>().Any(block => FindTitle(block) is not null)) return markdown;
-        if (document.OfType<HeadingBlock>().FirstOrDefault() is not { } heading) return markdown;
+        foreach (var (index, cell) in cells.Index())
+        {
+            if (cell.Kind != CellKind.Markdown || cell.IsSolution) continue;
+            var words = GitHubMarkdown.RemovePictureBytes(cell.Source);
+            if (FindTitle(GitHubMarkdown.TryParse(words) ?? []) is not { } title) continue;
+            if (ReadHeading(title)?.Level == 1) break;
+
+            // Only a picture above the title changes its place.
+            var isInPlace = cell.Source.AsSpan().CommonPrefixLength(words) > title.Span.End;
+            var block = isInPlace ? title : FindTitle(GitHubMarkdown.Parse(cell.Source))!;
+            var titleCell = cell with { Source = RaiseHeading(cell.Source, block) };
+            return [.. cells.Take(index), titleCell, .. cells.Skip(index + 1)];
+        }
+
+        return cells;
+    }
+
+    private static string RaiseHeading(string markdown, LeafBlock block)
+    {
+        if (block is not HeadingBlock heading) return AuthorHtml.RaiseHeading(markdown, (HtmlBlock)block);
         if (!heading.IsSetext) return markdown.Remove(markdown.IndexOf('#', heading.Span.Start), heading.Level - 1);
 
         var underline = markdown.LastIndexOf('\n', heading.Span.End)..(heading.Span.End + 1);
         return markdown[..underline.Start] + markdown[underline].Replace('-', '=') + markdown[underline.End..];
     }
 
-    private static string? FindTitle(LeafBlock block) => block switch
+    private static LeafBlock? FindTitle(MarkdownDocument document) =>
+        document.Descendants<LeafBlock>().FirstOrDefault(block => ReadHeading(block)?.Text.Length > 0);
+
+    private static (int Level, string Text)? ReadHeading(LeafBlock block) => block switch
     {
-        HeadingBlock { Level: 1 } heading => GetHeadingText(heading),
-        HtmlBlock html when AuthorHtml.FindTitle(html) is { } title => Truncate(title, MaxHeadingLength),
+        HeadingBlock heading => (heading.Level, GetHeadingText(heading)),
+        HtmlBlock html when AuthorHtml.FindHeading(html) is var (level, text) =>
+            (level, Truncate(text, MaxHeadingLength)),
         _ => null,
     };
 

@@ -22,12 +22,14 @@ internal static class TextPlace
     /// <summary>The first place that links to an address; null if no cell spells it so.</summary>
     public static string? FindLink(Notebook notebook, string address)
     {
-        const string afterLinkOpening = """(?<=[(<"'=]|\]: *)""";
+        const string linkOpening = """(?:[(<"'=]|\]: *)""";
         const string beforeLinkClosing = """(?![^\s)>"'\\])""";
 
         // PageLinks shortens a private path to "…/name", so only its end can be matched.
-        var start = address.StartsWith('…') ? "" : afterLinkOpening;
-        var linkPattern = new Regex(start + Regex.Escape(address.TrimStart('…')) + beforeLinkClosing);
+        var opening = address.StartsWith('…') ? "" : linkOpening;
+        var path = Regex.Escape(address.TrimStart('…'));
+        // A pattern that begins with plain text is found much faster.
+        var linkPattern = new Regex($"{path}(?<={opening}{path}){beforeLinkClosing}");
         foreach (var cell in notebook.Cells.OrderBy(cell => cell.Kind != CellKind.Markdown))
         {
             var match = linkPattern.Match(cell.Source);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Workbook.Cells;
 using Workbook.Site.Pages;
 using Xunit;
@@ -49,9 +50,36 @@ public sealed class MarkdownTests
     public void A_heading_does_not_end_the_element_around_it() =>
         Assert.Equal(2, _text.ToSections("<div align=center>\n\n# A\n\n</div>\n\n## B").Count);
 
-    [Fact]
-    public void A_title_can_be_HTML() =>
-        Assert.Equal("A", MarkdownText.FindTitleAndSummary(["<h1 align=center>A</h1>"]).Title);
+    [Theory]
+    [InlineData("<h1 align=center>A</h1>", "<h1 align=center>A</h1>")]
+    [InlineData("<center><h3>A</h3></center>\n\n## B", "<center><h1>A</h1></center>\n\n## B")]
+    [InlineData("Words\n\n### A\n\n# B", "Words\n\n# A\n\n# B")]
+    [InlineData("![](data:;base64,AAAA)\n## A", "![](data:;base64,AAAA)\n# A")]
+    [InlineData("A\n---", "A\n===")]
+    public void The_first_heading_is_the_title_at_any_level(string text, string raised)
+    {
+        var cells = MarkdownText.EnsureTitle([Code("c", "## C"), Text("No heading"), Text(text), Text("## D")]);
+
+        Assert.Equal("A", MarkdownText.FindTitleAndSummary(["No heading", text]).Title);
+        Assert.Equal(["## C", "No heading", raised, "## D"], cells.Select(cell => cell.Source));
+    }
+
+    [Theory]
+    [InlineData("<div class='alert'>\nPBFT needs $n \\ge 3f+1$.\n</div>", "$n \\ge 3f+1$")]
+    [InlineData("<table><tr><td>$2f+1$<td>$$a &lt; b$$</table>", "$2f+1$", "$$a < b$$")]
+    [InlineData("<div>$a<b$ and $c <d, e> f$</div>", "$a<b$", "$c <d, e> f$")]
+    [InlineData(@"<p>\(a\) \[b\] \\(c\\)</p>", "$a$", "$$b$$", "$c$")]
+    [InlineData(@"<div>\begin{align}a &= b\end{align}</div>", @"$$\begin{align}a &= b\end{align}$$")]
+    [InlineData(@"See \eqref{a} and 2\ref{b}, not `\ref{c}`.", @"$\eqref{a}$", @"$\ref{b}$")]
+    [InlineData(@"<div>From 5$ or 6$ to $7 or $10, and \$a\$</div>")]
+    [InlineData("<div title='$a$'><pre>$b$</pre><code>$c$</code><script>$d$</script><svg>$e$</svg></div>")]
+    public void Formulas_are_found_in_HTML_and_as_references(string text, params string[] formulas)
+    {
+        var found = Regex.Matches(_text.ToHtml(text), "<span class=\"formula[^>]*>(.*?)</span>");
+
+        Assert.Equal(formulas, found.Select(formula => WebUtility.HtmlDecode(formula.Groups[1].Value)));
+        Assert.Equal(formulas.Length > 0, _text.HasFormula);
+    }
 
     [Theory]
     [InlineData("A\nB\nList<T>")]

@@ -52,7 +52,7 @@ public sealed class OrdinaryPageTests(SiteInBrowser site)
         repository.Write("notebooks/img/a b.svg", "<svg xmlns='http://www.w3.org/2000/svg' width='900' height='9'/>");
         repository.Add(
             "01-n",
-            (Text($"## $O(n^2)$\n\n## Sum\n\n$${string.Join('+', Enumerable.Range(1, 60))}$$"), null),
+            (Text($"# N\n\n## $O(n^2)$\n\n## Sum\n\n$${string.Join('+', Enumerable.Range(1, 60))}$$"), null),
             (Text("![wide](<img/a b.svg>)"), null),
             (Text("inT", "remove-cell"), null),
             (Text("More. inU", "hide-cell"), null),

@@ -13,7 +13,13 @@ function showFormulas() {
 
   window.MathJax = {
     // The menu, "require" and "autoload" would fetch more files; "html" would allow links that run scripts.
-    tex: { inlineMath: [["$", "$"], ["\\(", "\\)"]], packages: { "[-]": ["require", "autoload", "html"] } },
+    tex: {
+      inlineMath: [["$", "$"], ["\\(", "\\)"]],
+      packages: { "[-]": ["require", "autoload", "html"] },
+      // Equations get numbers as in LaTeX. A cell that runs again repeats its labels.
+      tags: "ams",
+      ignoreDuplicateLabels: true,
+    },
     options: { enableMenu: false },
     startup: {
       elements: [".formula"],
