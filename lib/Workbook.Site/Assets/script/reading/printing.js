@@ -61,6 +61,23 @@ import { element, isShortcut } from "../element.js";
     }
   });
 
+  // Widths are in rem, because the paper has smaller letters than the screen.
+  const paperWidth = 46;
+  const minTableZoom = 0.5;
+  addEventListener("beforeprint", fitWidePartsToPaper);
+  function fitWidePartsToPaper() {
+    const parts = [...document.querySelectorAll("main :is(table, mjx-container[display])")];
+    const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
+    for (const part of parts) part.classList.add("narrowest");
+    const zooms = parts.map(part => Math.min(1, paperWidth * rem / part.scrollWidth));
+    for (const [index, part] of parts.entries()) {
+      const isTooWide = part.matches("table") && zooms[index] < minTableZoom;
+      part.classList.remove("narrowest");
+      part.classList.toggle("too-wide", isTooWide);
+      part.style.setProperty("--paper-zoom", String(isTooWide ? minTableZoom : zooms[index]));
+    }
+  }
+
   // A plot that could not be drawn anew for the paper is scaled to fit it.
   addEventListener("beforeprint", fitPlotsToPaper);
   function fitPlotsToPaper() {
