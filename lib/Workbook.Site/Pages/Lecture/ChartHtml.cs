@@ -17,7 +17,11 @@ internal static partial class ChartHtml
         // An author's own script may need plotly.js at once, or another version of it.
         var offlineHtml = WebScriptRegex().Replace(html, "");
         if (OtherUseRegex().IsMatch(ChartScriptRegex().Replace(offlineHtml, ""))) return html;
-        return ChartScriptRegex().Replace(offlineHtml, "<script>window.workbookPlotly.then(() => {${code}});</script>");
+
+        // Without scripts, outputs.css fills the note.
+        return ChartScriptRegex().Replace(
+            offlineHtml,
+            "<script>window.workbookPlotly.then(() => {${code}});</script><div class=\"chart-note\"></div>");
     }
 
     /// <summary>XPlot's script has three lines, and Plotly.NET's declares a function and calls it.</summary>
