@@ -43,6 +43,9 @@ export class Pen {
   // The newest input has not been answered yet, so a verdict in the picture is out of date.
   get isStale() { return this.stage.isStale; }
 
+  // In a page that is one file, no input can ever be answered.
+  get isOnlyForReading() { return Boolean(this.stage.channel.isOnlyForReading); }
+
   // The window's pixels per pixel of the picture. A stage at its own address is magnified.
   get scale() { return Number(getComputedStyle(this.root).getPropertyValue("--wb-stage-scale")) || 1; }
 
