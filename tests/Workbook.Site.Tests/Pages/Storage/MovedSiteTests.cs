@@ -48,6 +48,37 @@ public sealed class MovedSiteTests(SiteInBrowser chromium) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_tab_that_stays_open_while_its_site_is_moved_and_moved_back_loses_nothing()
+    {
+        var tab = await _open.Page.Context.NewPageAsync();
+        await tab.GotoAsync(_open.Page.Url);
+        Move("a/site", "moved");
+        await VisitAsync("moved");
+        Move("moved", "a/site");
+
+        await tab.EvaluateAsync("savedCode.put([[progress.page, 'cell-b', 'second']])");
+        await tab.CloseAsync();
+
+        Assert.Equal("first", await VisitAsync("a/site"));
+        Assert.Equal("second", await _open.Page.EvaluateAsync<string>("workbookPage.load('cell-b')"));
+    }
+
+    [Fact]
+    public async Task A_tab_of_a_copy_follows_when_that_copy_gets_the_work_of_its_original()
+    {
+        Copy("a/site", "copy");
+        await VisitAsync("copy");
+        var tab = await _open.Page.Context.NewPageAsync();
+        await tab.GotoAsync(_open.Page.Url);
+        Directory.Delete(PathOf("a/site"), recursive: true);
+
+        await VisitAsync("copy");
+
+        await tab.WaitForFunctionAsync("window.workbookPage?.load('cell-a') === 'first'");
+        await tab.CloseAsync();
+    }
+
+    [Fact]
     public async Task Work_follows_a_course_that_is_renamed_and_rendered_again()
     {
         Move("a", "b");

@@ -3,19 +3,20 @@ import { codeHistory } from "./code-history.js";
 import { savedCode } from "./code-store.js";
 import { element, siteFolder } from "../element.js";
 import { progress } from "./progress-store.js";
-import { courseKey, workKeyNames } from "./shared-storage.js";
+import { courseKey } from "./shared-storage.js";
 import { isRecord } from "./stored-record.js";
 
-// An instructor's course keeps its reader's work under the path of its folder. So when a site is
-// opened from a new folder, it takes over the work from the folder that it has left. A copy takes
-// nothing: a copy of a course has another identity (SiteIdentity.cs), and a copy of a site finds
-// the original still in its place. In Firefox, no page can read what another path has stored.
+// An instructor's course keeps its reader's work under the path of a folder. So when a site is
+// opened from a new folder, it takes over the path of the folder that it has left. The work itself
+// never moves, because a tab may still be writing to it. A copy takes nothing: a copy of a course
+// has another identity (SiteIdentity.cs), and a copy of a site finds the original still in its
+// place. In Firefox, no page can read what another path has stored.
 (async function followMovedSite() {
   if (!siteFolder.startsWith("file:") || courseKey("") === "") return;
-  /** @typedef {[key: string, text: string | null]} Entry */
   const foldersKey = "workbook.folders.v1";
 
-  // The identity of the site that was last opened from each folder.
+  // A folder's address leads to the identity of the site that was last opened there. Its path leads
+  // to the path of its work, if that is another one.
   /** @type {() => Record<string, string | undefined>} */
   const readFolders = () => JSON.parse(localStorage.getItem(foldersKey)) ?? {};
 
@@ -50,51 +51,41 @@ import { isRecord } from "./stored-record.js";
   const hasWork = () =>
     [{ ...progress.read(), last: null }, answers.read(), savedCode.read(), codeHistory.read()].some(hasText);
 
-  // Changes all of these keys, or none if the storage is full. Null removes a key.
-  /** @param {Entry[]} entries */
-  function replaceEntries(entries) {
-    /** @param {Entry[]} newEntries */
-    function write(newEntries) {
-      for (const [key] of newEntries) localStorage.removeItem(key);
-      for (const [key, text] of newEntries) if (text !== null) localStorage.setItem(key, text);
-    }
-    /** @type {Entry[]} */
-    const oldEntries = entries.map(([key]) => [key, localStorage.getItem(key)]);
-    try {
-      write(entries);
-    } catch {
-      write(oldEntries);
-    }
-  }
+  /** @type {(folder: string) => string} */
+  const pathOf = folder => new URL(folder).pathname;
+  /** @type {(folder: string) => string} */
+  const workPathOf = folder => readFolders()[pathOf(folder)] ?? pathOf(folder);
 
-  // The entries with which this folder and another one swap their work.
-  /** @type {(folder: string) => Entry[]} */
-  const swapWorkWith = folder => workKeyNames.flatMap(name => {
-    const key = courseKey(name);
-    const otherKey = `${name} ${new URL(folder).pathname}`;
-    return [[key, localStorage.getItem(otherKey)], [otherKey, localStorage.getItem(key)]];
-  });
+  // All parts of the page have made their keys already.
+  /** @param {string} identity */
+  function reloadIfWorkIsElsewhere(identity) {
+    if (readFolders()[siteFolder] === identity && courseKey("") !== ` ${workPathOf(siteFolder)}`) location.reload();
+  }
 
   try {
     const identity = await loadIdentity(siteFolder);
     // A copy that has no work yet takes that of its original once the original is deleted.
     const isSettled = () => readFolders()[siteFolder] === identity && hasWork();
-    if (!identity || isSettled()) return;
-    const left = await findLeftFolder(identity);
+    if (!identity) return;
+    addEventListener("storage", ({ key }) => { if (key === foldersKey) reloadIfWorkIsElsewhere(identity); });
+    const left = isSettled() ? null : await findLeftFolder(identity);
     const folders = readFolders();
     // Another tab may have been faster.
-    if (isSettled()) return;
+    const isTaken = left && folders[left.folder] !== identity;
+    if (isTaken || isSettled()) return reloadIfWorkIsElsewhere(identity);
 
     // Work that this folder already has may belong to an earlier build of the same course. So it
     // stays, unless its own site has turned up in the folder that this one has left.
     const isSwap = left?.newIdentity !== undefined && left.newIdentity === folders[siteFolder];
-    const changes = left && (isSwap || !hasWork()) ? swapWorkWith(left.folder) : [];
+    if (left && (isSwap || !hasWork())) {
+      folders[pathOf(siteFolder)] = workPathOf(left.folder);
+      folders[pathOf(left.folder)] = workPathOf(siteFolder);
+    }
     if (left) folders[left.folder] = isSwap ? left.newIdentity : undefined;
     folders[siteFolder] = identity;
-    replaceEntries([...changes, [foldersKey, JSON.stringify(folders)]]);
-    // To the rest of the page, this looks like a change from another tab.
-    for (const [key] of changes) dispatchEvent(new StorageEvent("storage", { key }));
+    localStorage.setItem(foldersKey, JSON.stringify(folders));
+    reloadIfWorkIsElsewhere(identity);
   } catch {
-    // Forbidden storage holds no work.
+    // Forbidden storage holds no work, and a full one keeps it for the next attempt.
   }
 })();
