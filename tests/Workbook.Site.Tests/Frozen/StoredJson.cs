@@ -17,6 +17,11 @@ internal static class StoredJson
         {
             foreach (var (index, item) in items.Index()) AssertKept(item, readItems[index], $"{path}[{index}]");
         }
+        else if (path.EndsWith(".version", StringComparison.Ordinal) && $"{read}".Split(", ") is [var start, _])
+        {
+            // A prediction's version also has the hash of its words.
+            Assert.Equal($"{stored}".Split(", ")[0], start);
+        }
         else if (!JsonNode.DeepEquals(stored, read))
         {
             Assert.Fail($"{path} was stored as {stored}, but came back as {read}.");

@@ -209,7 +209,9 @@ export interface Answer extends BoxPlace { version: string, choice: string[], at
 export interface AnswerState { lectures: ByLecture<Answer> }
 
 /** `skippedAt` is the last time that the reader looked at the answer without a pick. */
-export interface Prediction { pick: number | null, text: string, shown: boolean, at: number, skippedAt?: number }
+export interface Prediction {
+  pick: number | null, text: string, shown: boolean, at: number, skippedAt?: number, version?: string,
+}
 export interface ExerciseResult { hasPassed: boolean | null, seeds: number, at: number }
 export interface LectureProgress {
   wasRead: boolean;

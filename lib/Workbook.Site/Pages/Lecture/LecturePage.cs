@@ -78,9 +78,11 @@ public sealed partial record LecturePage(
                 .TakeWhile(block =>
                     block is TextBlock { Kind: null } or CodeCellBlock { IsInputRemoved: true, Outputs.Count: 0 })
                 .ToList();
-            var html = string.Concat(leadingBlocks.OfType<TextBlock>().Select(text => text.Html));
             var isStageNext = Blocks.ElementAtOrDefault(leadingBlocks.Count) is CodeCellBlock { HasStage: true };
-            return HasHeading && isStageNext && TitleAndBylineRegex().IsMatch(html) ? leadingBlocks.Count : 0;
+            if (!HasHeading || !isStageNext) return 0;
+
+            var html = string.Concat(leadingBlocks.OfType<TextBlock>().Select(text => text.Html));
+            return TitleAndBylineRegex().IsMatch(html) ? leadingBlocks.Count : 0;
         }
     }
 
@@ -157,10 +159,10 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
     public IReadOnlyList<int> Order { get; init; } = [];
 
     /// <summary>
-    /// Tells whether a reader's saved pick still fits the question. It changes only with the right
-    /// answer and the number of choices.
+    /// Tells whether a reader's saved pick still fits the question. It changes with the right
+    /// answer, and with the words of the question and its choices.
     /// </summary>
-    public string Version => $"{Answer} of {Choices.Count}";
+    public string Version { get; init; } = "";
 }
 
 /// <summary>A code cell with all it showed.</summary>

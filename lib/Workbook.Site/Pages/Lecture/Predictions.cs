@@ -23,6 +23,15 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
                 ? [.. choices.Select(choice => markdown.ToPhrase(choice.Reason, isSearched: false))]
                 : [],
             Order = [.. prediction.Choices.Select(choice => choice.Number)],
+            Version = $"{prediction.Answer?.Number} of {choices.Count}, {HashWords(prediction.Question, choices)}",
         };
+    }
+
+    /// <summary>Readers have stored this hash, so another one would ask them all again.</summary>
+    private static string HashWords(string question, List<Choice> choices)
+    {
+        // The layout may have a stand-in for a picture's bytes.
+        var texts = choices.Select(choice => choice.Html).Prepend(question).Select(GitHubMarkdown.RemovePictureBytes);
+        return TextHash.Of(string.Join('\n', texts.Select(text => string.Concat(text.Split()))))[..12];
     }
 }

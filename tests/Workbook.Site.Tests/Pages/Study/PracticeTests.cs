@@ -34,11 +34,13 @@ public sealed class PracticeTests(SiteInBrowser site)
     }
 
     [Fact]
-    public void Other_words_keep_a_saved_answer_but_another_right_choice_does_not()
+    public void A_saved_answer_holds_only_for_the_same_words_and_the_same_right_choice()
     {
         var version = ReadVersion("Who?\n\n[s1|✗][s2|✓]");
 
-        Assert.Equal(version, ReadVersion("Who leads?\n\n[The old leader.|✗][The new one.|✓]"));
+        // Readers have stored such versions, so a new release must make the same ones.
+        Assert.Equal("2 of 2, 0e94e1302d14", version);
+        Assert.NotEqual(version, ReadVersion("Who leads?\n\n[The old leader.|✗][The new one.|✓]"));
         Assert.NotEqual(version, ReadVersion("Who?\n\n[s1|✓][s2|✗]"));
 
         static string ReadVersion(string source)

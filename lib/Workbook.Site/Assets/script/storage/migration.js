@@ -16,6 +16,7 @@ export const migration = (function migration() {
     ["2020-craq", "extra-craq"],
   ]);
   const keys = workKeyNames.map(courseKey);
+  const pageName = document.querySelector("meta[name=workbook-lecture]")?.content;
 
   // Some steps need a lecture's questions. A page has those of its own lecture, and the others come
   // with the course's tasks (mastery.js).
@@ -81,6 +82,21 @@ export const migration = (function migration() {
     }
   }
 
+  // A version such as "2 of 3" has only the right choice and the number of choices. Nothing shows a
+  // change of the words, so the answer counts for those that the question has now.
+  /** @param {StoredWork} work */
+  function addWordsToVersions({ answers }) {
+    // A single file lists no tasks, and no list has the open-ended predictions.
+    const pageQuestions = [...document.querySelectorAll(".prediction[data-question]")]
+      .map(({ dataset }) => ({ id: `${dataset.question}`, version: `${dataset.version}` }));
+    for (const { name, questions } of [...knownLectures, { name: `${pageName}`, questions: pageQuestions }]) {
+      for (const { id, version } of questions) {
+        const answer = memberOf(memberOf(memberOf(answers, "lectures"), name), id);
+        if (version.startsWith(`${answer.version}, `)) answer.version = version;
+      }
+    }
+  }
+
   // A prediction's pick may come without an answer that says whether it was right.
   /** @param {StoredWork} work */
   function judgePicks(work) {
@@ -88,8 +104,8 @@ export const migration = (function migration() {
       const predictions = memberOf(memberOf(memberOf(work.progress, "lectures"), name), "predictions");
       const answersById = memberOf(memberOf(work.answers, "lectures"), name);
       for (const { id, version, rightPick } of questions) {
-        const { pick, at } = memberOf(predictions, id);
-        if (!Number.isInteger(pick) || Object.hasOwn(answersById, id)) continue;
+        const { pick, at, version: pickedVersion = version } = memberOf(predictions, id);
+        if (!Number.isInteger(pick) || pickedVersion !== version || Object.hasOwn(answersById, id)) continue;
 
         const time = Number.isSafeInteger(at) ? at : 0;
         const boxPlace = nextBox(undefined, pick === rightPick, studyDay(time));
@@ -104,6 +120,7 @@ export const migration = (function migration() {
     renameLectures(work);
     replaceSections(work);
     replaceHashes(work);
+    addWordsToVersions(work);
     judgePicks(work);
     return work;
   }
@@ -111,13 +128,12 @@ export const migration = (function migration() {
   // A written guess may have a key of its own, which names its place on this page.
   function moveGuesses() {
     const key = courseKey("workbook.progress.v1");
-    const lecture = document.querySelector("meta[name=workbook-lecture]")?.content;
     for (const [index, box] of document.querySelectorAll(".prediction[data-cell]").entries()) {
       const oldKey = courseKey(`workbook.answer.${location.pathname.split("/").pop()}.${index}`);
       const text = localStorage.getItem(oldKey);
       if (text?.trim()) {
         const predictions = { [`${box.dataset.cell}`]: { pick: null, text, shown: false, at: 0 } };
-        saveInBrowser(key, JSON.stringify(merge({ lectures: { [lecture]: { predictions } } }, readStored(key))));
+        saveInBrowser(key, JSON.stringify(merge({ lectures: { [pageName]: { predictions } } }, readStored(key))));
       }
       if (text !== null) localStorage.removeItem(oldKey);
     }
@@ -146,8 +162,8 @@ export const migration = (function migration() {
     }
   }
 
-  // Earlier work can also come from another tab, from Firefox's frame, or with a moved site. This
-  // listener captures, so that it runs before those of the stores.
+  // Earlier work can also come from another tab, or from Firefox's frame. This listener captures,
+  // so that it runs before those of the stores.
   addEventListener("storage", ({ key }) => { if (keys.includes(`${key}`)) tryMigrateStorage(); }, { capture: true });
   tryMigrateStorage();
 

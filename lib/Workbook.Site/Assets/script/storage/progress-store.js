@@ -91,7 +91,11 @@ export const progress = (function progressStore() {
     const pick = Number.isInteger(raw.pick) && raw.pick >= 1 && raw.pick <= 5 ? raw.pick : null;
     const text = typeof raw.text === "string" ? raw.text : "";
     const skippedAt = cleanTime(raw.skippedAt);
-    return { pick, text, shown: raw.shown === true, at: cleanTime(raw.at), ...skippedAt ? { skippedAt } : {} };
+    return {
+      pick, text, shown: raw.shown === true, at: cleanTime(raw.at),
+      ...skippedAt ? { skippedAt } : {},
+      ...isName(raw.version) ? { version: raw.version } : {},
+    };
   }
 
   // Merges two records. Nothing is lost, and the later of two picks or results wins.
@@ -121,6 +125,7 @@ export const progress = (function progressStore() {
     if (!a) return b;
     const [earlier, later] = a.at <= b.at ? [a, b] : [b, a];
     const text = mergeTexts(earlier.text, later.text);
+    if (earlier.version && later.version && earlier.version !== later.version) return { ...later, text };
     return { ...earlier, ...later, pick: later.pick ?? earlier.pick, text, shown: a.shown || b.shown };
   }
 

@@ -11,49 +11,52 @@ import { progress } from "../storage/progress-store.js";
     else setUpWrittenGuess(box);
   }
 
-  function readPrediction(cell) {
-    return progress.read().lectures[progress.page]?.predictions[cell]
-      ?? { pick: null, text: "", shown: false, at: 0 };
+  // A pick counts only for the question that the reader saw, but a written guess is never dropped.
+  function readPrediction(box) {
+    const { cell, version } = box.dataset;
+    const stored = progress.read().lectures[progress.page]?.predictions[cell];
+    const storedVersion = stored?.version ?? answers.read().lectures[progress.page]?.[cell]?.version ?? version;
+    if (stored && storedVersion === version) return stored;
+    return { pick: null, text: stored?.text ?? "", shown: false, at: 0 };
   }
 
-  function savePrediction(cell, change) {
-    const prediction = { ...readPrediction(cell), ...change, at: Date.now() };
+  function savePrediction(box, change) {
+    const { cell, version } = box.dataset;
+    const prediction = { ...readPrediction(box), ...change, version, at: Date.now() };
     progress.update(state => { progress.lecture(state, progress.page).predictions[cell] = prediction; });
   }
 
   function setUpWrittenGuess(box) {
-    const cell = box.dataset.cell;
     const textarea = box.querySelector("textarea");
     function redraw() {
-      if (document.activeElement !== textarea) textarea.value = readPrediction(cell).text;
+      if (document.activeElement !== textarea) textarea.value = readPrediction(box).text;
     }
-    textarea.addEventListener("input", () => savePrediction(cell, { text: textarea.value }));
+    textarea.addEventListener("input", () => savePrediction(box, { text: textarea.value }));
     addEventListener("workbook:progress", redraw);
     redraw();
   }
 
   function setUpChoices(box) {
-    const cell = box.dataset.cell;
     const answer = Number(box.dataset.answer) || null;
     const radios = [...box.querySelectorAll("input[type=radio]")];
     const revealButton = box.querySelector(".reveal");
-    const isDone = () => readPrediction(cell).shown;
+    const isDone = () => readPrediction(box).shown;
     const readPick = () => Number(radios.find(radio => radio.checked)?.value) || null;
 
     function commitGuess() {
       const pick = readPick();
       // Like a wrong pick, a look at the answer spoils the question for the rest of the day.
-      const { skippedAt } = readPrediction(cell);
+      const { skippedAt } = readPrediction(box);
       const hasLooked = Boolean(skippedAt) && studyDay(skippedAt) === studyDay();
       if (answer !== null && pick !== null)
         answers.note(progress.page, questionOf(box), [String(pick)], pick === answer && !hasLooked);
-      savePrediction(cell, { pick, shown: true, skippedAt: pick === null ? Date.now() : skippedAt });
+      savePrediction(box, { pick, shown: true, skippedAt: pick === null ? Date.now() : skippedAt });
       redraw();
     }
 
     let wasFinished = false;
     function redraw() {
-      const { pick } = readPrediction(cell);
+      const { pick } = readPrediction(box);
       const isFinished = isDone();
       if (isFinished || wasFinished) radios.forEach(input => { input.checked = Number(input.value) === pick; });
       for (const input of radios) {
@@ -109,17 +112,9 @@ import { progress } from "../storage/progress-store.js";
     }
     revealButton.addEventListener("click", () => {
       if (!isDone()) return commitGuess();
-      savePrediction(cell, { pick: null, shown: false });
+      savePrediction(box, { pick: null, shown: false });
     });
     addEventListener("workbook:progress", redraw);
     redraw();
-  }
-
-  // A pick is forgotten when its question has changed.
-  for (const box of boxes) {
-    const { cell } = box.dataset;
-    const oldAnswer = answers.read().lectures[progress.page]?.[cell];
-    const hasQuestionChanged = oldAnswer && !answers.to(progress.page, questionOf(box));
-    if (hasQuestionChanged && readPrediction(cell).pick !== null) savePrediction(cell, { pick: null, shown: false });
   }
 })();
