@@ -63,7 +63,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
         ?? (!OperatingSystem.IsLinux() ? "chromium" : File.Exists(HeadlessShell) ? HeadlessShell : "/usr/bin/chromium");
 
     /// <summary>Whether the search has its engine.</summary>
-    public bool HasMiniSearch => File.Exists(Path.Combine(_repository.Site, "assets", "minisearch-7.2.0.js"));
+    public bool HasMiniSearch => Directory.GetFiles(Path.Combine(_repository.Site, "assets"), "minisearch*") is [_];
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 

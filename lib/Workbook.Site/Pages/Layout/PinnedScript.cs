@@ -12,11 +12,11 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
     /// </summary>
     public static PinnedScript MiniSearch { get; } = new(
         "minisearch",
-        "7.2.0",
+        "7.3.1",
         "dist/umd/index.js",
-        Sha384: "KuHy7eg9MqWBVrMXJC0WN6q4d3+KBquZ3Htgex79A4REptrDvGOXfAgZ0VOJ1Mdx",
-        "minisearch-7.2.0.js",
-        Bytes: 86_348);
+        Sha384: "V7aXfDOVXeWjGiC8yHXcx8HtxGwETNjFL/wJP1ubFUzLmoBn6R8druyDRClV5su7",
+        "minisearch-7.3.1.js",
+        Bytes: 93_336);
 
     /// <summary>
     /// Typesets formulas, as it does in Jupyter. Version 3 has all its glyphs and extensions in one
