@@ -95,6 +95,19 @@ internal sealed class TextFormat(
         return reader.CurrentEncoding == Encoding.Latin1 ? null : reader.CurrentEncoding.WebName;
     }
 
+    /// <summary>The encoding with this name; null if .NET has none.</summary>
+    public static Encoding? FindEncoding(string name, DecoderFallback fallback)
+    {
+        try
+        {
+            return Encoding.GetEncoding(name, EncoderFallback.ExceptionFallback, fallback);
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            return FindCodePage(name, fallback);
+        }
+    }
+
     /// <summary>Recognizes other formats than text by their first bytes; null for text.</summary>
     private static string? DescribeOtherFormat(ReadOnlySpan<byte> head) => head switch
     {
@@ -119,25 +132,16 @@ internal sealed class TextFormat(
         return mayHaveZeros || !head.Contains((byte)0) ? userEncoding : throw CreateNulBytesError(file);
     }
 
-    private Encoding GetEncoding(string name, string file)
-    {
-        try
-        {
-            return Encoding.GetEncoding(name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
-        }
-        catch (Exception error) when (error is ArgumentException or NotSupportedException)
-        {
-            return FindCodePage(name) ?? throw CreateError(
-                $"The encoding '{name}' for {file} is unknown: "
-                + "use a name such as utf-8, utf-16, latin1, windows-1252 or shift_jis.");
-        }
-    }
+    private Encoding GetEncoding(string name, string file) =>
+        FindEncoding(name, DecoderFallback.ExceptionFallback) ?? throw CreateError(
+            $"The encoding '{name}' for {file} is unknown: "
+            + "use a name such as utf-8, utf-16, latin1, windows-1252 or shift_jis.");
 
     // This is a separate method, so that a browser downloads the assembly with the rare encodings
     // only when it needs one.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static Encoding? FindCodePage(string name) => CodePagesEncodingProvider.Instance
-        .GetEncoding(name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+    private static Encoding? FindCodePage(string name, DecoderFallback fallback) =>
+        CodePagesEncodingProvider.Instance.GetEncoding(name, EncoderFallback.ExceptionFallback, fallback);
 
     private Exception CreateError(string sentence, Exception? cause = null) => createError(sentence, cause);
 

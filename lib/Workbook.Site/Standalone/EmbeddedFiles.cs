@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Unicode;
 using Microsoft.AspNetCore.StaticFiles;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Pages;
@@ -20,6 +19,7 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
     public const int MaxMegabytes = 50;
 
     private readonly SortedDictionary<string, string> _addressesByName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _standInsByName = [];
     private readonly SortedSet<string> _linkedPages = new(StringComparer.Ordinal);
     private readonly List<FileWarning> _warnings = [];
     private long _byteCount;
@@ -37,7 +37,11 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
     public PageLink Resolve(string url, string path, string fragment, string element)
     {
         var link = ResolveFrom(course.Root, url, path, fragment, element);
-        return link with { Href = largeParts?.TakeBase64From(link.Href) ?? link.Href };
+        if (largeParts is null || link.File is not { } name) return link;
+
+        if (!_standInsByName.TryGetValue(name, out var address))
+            _standInsByName[name] = address = largeParts.TakeBase64From(_addressesByName[name]);
+        return link with { Href = address + fragment };
     }
 
     private static bool IsHtml(string file) => Path.GetExtension(file).ToLowerInvariant() is ".html" or ".htm";
@@ -78,6 +82,10 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
 
     private PageLink Embed(string url, string file, string name, string fragment)
     {
+        if (!new FileExtensionContentTypeProvider().TryGetContentType(file, out var type))
+            type = "application/octet-stream";
+
+        var namesFiles = type is "text/css" or "text/html";
         byte[] bytes;
         try
         {
@@ -88,7 +96,12 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
                 return new(url, Href: "", Problem: problem);
             }
 
-            bytes = KernelSecret.RemoveFrom(File.ReadAllBytes(file));
+            bytes = File.ReadAllBytes(file);
+            bytes = KernelSecret.RemoveFrom(namesFiles ? NotebookFile.ToUtf8(file, bytes) : bytes);
+        }
+        catch (NotebookException)
+        {
+            return new(url, Href: "", Problem: "leads to a file that is not UTF-8; save it as UTF-8");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -96,18 +109,12 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
         }
 
         _byteCount += bytes.Length;
-        if (!new FileExtensionContentTypeProvider().TryGetContentType(file, out var type))
-            type = "application/octet-stream";
-
-        if (type is "text/css" or "text/html")
+        if (namesFiles)
         {
             // A file may name itself, even by way of others.
             _addressesByName[name] = PageLinks.LeftOutHref;
-            // Latin-1 keeps every byte of a text in any other encoding.
-            var isUtf8 = Utf8.IsValid(bytes);
-            var encoding = isUtf8 ? Encoding.UTF8 : Encoding.Latin1;
-            bytes = encoding.GetBytes(EmbedNamedFiles(encoding.GetString(bytes), file, name));
-            if (isUtf8) type += ";charset=utf-8";
+            bytes = Encoding.UTF8.GetBytes(EmbedNamedFiles(Encoding.UTF8.GetString(bytes), file, name));
+            type += ";charset=utf-8";
         }
 
         // With the name, embedded-files.js lets a reader save the file.

@@ -36,6 +36,20 @@ public sealed class LargePageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_hundred_sections_with_a_picture_each_fit_into_a_small_heap()
+    {
+        var random = new Random(1);
+        var pictures = Enumerable.Range(0, 100).Select(_ => random.GetHexString(400_000)).ToList();
+        var notebook = Format([.. pictures.Select((_, step) => Text($"## {step}\n\n![](attachment:a.png)"))]);
+        foreach (var (cell, picture) in notebook["cells"]!.AsArray().Zip(pictures))
+            cell!["attachments"] = new JsonObject { ["a.png"] = new JsonObject { ["image/png"] = picture } };
+
+        var page = await RenderAsync(notebook);
+
+        Assert.True(page.Contains(pictures[^1], StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_chart_of_a_million_points_fits_into_a_small_heap()
     {
         var page = await RenderAsync(Format(Code("chart", """
