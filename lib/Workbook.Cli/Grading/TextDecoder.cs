@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Workbook.Files;
 using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Grading;
@@ -20,16 +21,8 @@ internal sealed class TextDecoder(Encoding otherEncoding)
     {
         if (name is null) return Default;
 
-        var fallback = new DecoderReplacementFallback($"{Replacement}");
-        try
-        {
-            return new(CodePagesEncodingProvider.Instance.GetEncoding(name, EncoderFallback.ExceptionFallback, fallback)
-                ?? Encoding.GetEncoding(name, EncoderFallback.ExceptionFallback, fallback));
-        }
-        catch (Exception error) when (error is ArgumentException or NotSupportedException)
-        {
-            throw new CommandException($"--encoding takes a name such as gbk or windows-1252, not '{name}'.", error);
-        }
+        return new(TextFormat.FindEncoding(name, new DecoderReplacementFallback($"{Replacement}"))
+            ?? throw new CommandException($"--encoding takes a name such as gbk or windows-1252, not '{name}'."));
     }
 
     internal static string DescribeGarbledFile(string name) =>

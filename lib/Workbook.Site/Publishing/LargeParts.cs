@@ -18,6 +18,9 @@ internal sealed class LargeParts
 {
     private const int MinLength = 500_000;
 
+    /// <summary>A page may have hundreds of pictures, so even small ones add up.</summary>
+    private const int MinPictureLength = 20_000;
+
     /// <summary>No step of the layout escapes these characters.</summary>
     private static readonly SearchValues<char> Base64Characters =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/");
@@ -26,9 +29,6 @@ internal sealed class LargeParts
     private readonly Dictionary<string, Action<StreamWriter>> _writersByStandIn = [];
 
     public bool IsEmpty => _writersByStandIn.Count == 0;
-
-    /// <summary>It has only letters and digits, so it passes for base 64.</summary>
-    private string NextName => $"{_mark}{_writersByStandIn.Count}x";
 
     /// <summary>Whether a text has one of the stand-ins, even in an escaped form.</summary>
     public bool AreIn(string text) => text.Contains(_mark, StringComparison.Ordinal);
@@ -89,7 +89,7 @@ internal sealed class LargeParts
         if (node is not JsonValue value || !value.TryGetValue(out JsonElement text)) return node?.DeepClone();
 
         var json = JsonMarshal.GetRawUtf8Value(text);
-        if (json.Length < MinLength || text.ValueKind != JsonValueKind.String) return node.DeepClone();
+        if (json.Length < MinPictureLength || text.ValueKind != JsonValueKind.String) return node.DeepClone();
         if (json.ContainsAny("\\<"u8))
         {
             // It is base 64 in several lines, or SVG as text.
@@ -97,7 +97,7 @@ internal sealed class LargeParts
             return picture.Contains('<') ? picture : TakeBase64From(picture.ReplaceLineEndings(""));
         }
 
-        return Add(page =>
+        return Add(json, page =>
         {
             page.Flush();
             page.BaseStream.Write(JsonMarshal.GetRawUtf8Value(text)[1..^1]);
@@ -110,7 +110,9 @@ internal sealed class LargeParts
 
     private string TakeFrom(string mimeType, string text)
     {
-        if (text.Length < MinLength) return text;
+        var isPicture = mimeType.StartsWith("image/", StringComparison.Ordinal)
+            || text.Contains("<img", StringComparison.Ordinal);
+        if (text.Length < (isPicture ? MinPictureLength : MinLength)) return text;
 
         LargeBuffers.MakeRoomFor(text.Length);
         if (mimeType == "text/html" || mimeType.StartsWith("image/", StringComparison.Ordinal))
@@ -119,7 +121,8 @@ internal sealed class LargeParts
 
         // The layout reads a figure's height, and whether it has frames.
         var frames = figure.IsAnimated ? "[{}]" : "[]";
-        var standIn = $$"""{"layout":{"height":{{figure.Height}}},"frames":{{frames}},"data":"{{NextName}}"}""";
+        var name = NameOf(MemoryMarshal.AsBytes(text.AsSpan()));
+        var standIn = $$"""{"layout":{"height":{{figure.Height}}},"frames":{{frames}},"data":"{{name}}"}""";
         _writersByStandIn[standIn] = page => page.Write(figure.Json);
         return standIn;
     }
@@ -127,7 +130,7 @@ internal sealed class LargeParts
     /// <summary>The text with stand-ins for its long runs of base 64.</summary>
     public string TakeBase64From(string text)
     {
-        if (text.Length < MinLength) return text;
+        if (text.Length < MinPictureLength) return text;
 
         List<string> pieces = [];
         var copiedEnd = 0;
@@ -135,9 +138,10 @@ internal sealed class LargeParts
         {
             var length = text.AsSpan(start).IndexOfAnyExcept(Base64Characters);
             var part = length < 0 ? text.AsMemory(start) : text.AsMemory(start, length);
-            if (part.Length >= MinLength)
+            if (part.Length >= MinPictureLength)
             {
-                pieces.AddRange(text[copiedEnd..start], Add(page => page.Write(part.Span)));
+                var standIn = Add(MemoryMarshal.AsBytes(part.Span), page => page.Write(part.Span));
+                pieces.AddRange(text[copiedEnd..start], standIn);
                 copiedEnd = start + part.Length;
             }
 
@@ -147,9 +151,12 @@ internal sealed class LargeParts
         return string.Concat([.. pieces, text[copiedEnd..]]);
     }
 
-    private string Add(Action<StreamWriter> writePart)
+    /// <summary>Equal parts get equal names. A name passes for base 64.</summary>
+    private string NameOf(ReadOnlySpan<byte> part) => _mark + TextHash.OfUtf8(part);
+
+    private string Add(ReadOnlySpan<byte> part, Action<StreamWriter> writePart)
     {
-        var standIn = NextName;
+        var standIn = NameOf(part);
         _writersByStandIn[standIn] = writePart;
         return standIn;
     }

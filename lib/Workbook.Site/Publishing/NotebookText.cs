@@ -53,16 +53,15 @@ internal sealed class NotebookText
 
     /// <summary>The notebook as a render runs it: see <see cref="PublicCells"/>.</summary>
     /// <exception cref="NotebookException">The file can't be read, or must not be published.</exception>
-    public Notebook Read()
-    {
-        var cells = _publicCells.Value.Cells;
-        return new(File, IsMarkdown ? [cells[0] with { Source = MarkdownText.EnsureTitle(cells[0].Source) }] : cells);
-    }
+    public Notebook Read() => new(File, MarkdownText.EnsureTitle(_publicCells.Value.Cells));
 
     /// <summary>The notebook as readers get it.</summary>
     /// <exception cref="NotebookException">The file can't be read, or must not be published.</exception>
-    public byte[] CreateDownload() =>
-        KernelSecret.RemoveFrom(NotebookDownload.Create(File, _bytes.Value, ShownCells.RemoveCode(Read()).Cells));
+    public byte[] CreateDownload()
+    {
+        var cells = ShownCells.RemoveCode(new Notebook(File, _publicCells.Value.Cells)).Cells;
+        return KernelSecret.RemoveFrom(NotebookDownload.Create(File, _bytes.Value, cells));
+    }
 
     /// <summary>The code that doesn't run, because it is private, above one of the cells.</summary>
     public IEnumerable<string> ListWithheldCode(string cellId) =>

@@ -67,7 +67,7 @@ internal sealed partial class StandaloneLayout(Course course, ScriptStore script
         if (shown.Run.Cells.SelectMany(cell => cell.Outputs).OfType<DisplayOutput>().Any(NeedsMap))
             warnings.Add($"{label}: a single file can't fetch the map under a chart; publish it in a course instead.");
 
-        return new(html, largeParts, files, warnings);
+        return new(RepeatedFiles.StoreOnce(html), largeParts, files, warnings);
     }
 
     private (LecturePage Page, EmbeddedFiles Files) ReadPage(LectureCard card, ShownCells shown, LargeParts? largeParts)
