@@ -190,7 +190,9 @@ internal sealed class GradeCommand
         Console.WriteLine();
         foreach (var line in report.ToTerminalLines()) Console.WriteLine(line);
 
-        var isWritten = gradescopeFile?.TryWrite(report.ToGradescopeJson()) ?? true;
+        // Gradescope would take any file for a grade.
+        var isWritten = gradescopeFile is null
+            || (!result.Work.IsUngraded && gradescopeFile.TryWrite(report.ToGradescopeJson()));
         if (IsGiven(parsed, _output))
             WriteTable(parsed, new ShardFile(Shard.WholeClass, settings, Submissions: "", [result]), worksheet: null);
         return isWritten ? 0 : ExitCodes.CannotRun;

@@ -56,6 +56,18 @@ public sealed class KilledProcessTests : IDisposable
         Assert.False(File.Exists(Path.Combine(_folder.Path, "r.json")));
     }
 
+    [Fact]
+    public async Task Gradescope_gets_no_score_for_work_that_could_not_be_decoded()
+    {
+        var file = Path.Combine(_folder.Path, "class/Ada_1_assignsubmission_file/a.cs");
+        File.WriteAllText(file, "class MyRaft { int größe; }", System.Text.Encoding.Latin1);
+
+        var (exitCode, _, _) = await RunWithKillsAsync(kills: 0, [.. Grade, "--gradescope", "r.json"]);
+
+        Assert.Equal(2, exitCode);
+        Assert.False(File.Exists(Path.Combine(_folder.Path, "r.json")));
+    }
+
     [Theory]
     [InlineData("Start(); Start();")]
     [InlineData("Span<long> all = stackalloc long[servers.Count << 25]; Console.Write(all[0]);")]
