@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Dynamic;
+using System.Xml.Linq;
 using Workbook.Spark;
 using Workbook.Spark.Cluster;
 
@@ -56,6 +58,32 @@ public sealed class ChangedRecordTests
         var sorted = new SparkContext().Parallelize([new[] { 3, 1, 2 }]).Map(numbers => numbers.Order()).Cache();
 
         for (var action = 0; action < 2; action++) Assert.Equal([1, 2, 3], sorted.First().ThenBy(number => number));
+    }
+
+    [Fact]
+    public void XML_and_dynamic_rows_are_copied()
+    {
+        IDictionary<string, object?> row = new ExpandoObject();
+        row["n"] = 1;
+        var changed = new SparkContext().Parallelize([(Element: XElement.Parse("<a n='1'/>"), Row: row)]).Map(record =>
+        {
+            record.Element.Attribute("n")!.Value += "0";
+            record.Row["n"] = (int)record.Row["n"]! + 1;
+            return $"{record.Element.Attribute("n")!.Value} {record.Row["n"]}";
+        });
+
+        for (var action = 0; action < 2; action++) Assert.Equal("10 2", changed.First());
+    }
+
+    [Fact]
+    public void A_part_that_a_partitions_records_share_is_copied_once()
+    {
+        int[] table = [1];
+
+        var records = new SparkContext().Parallelize([(Id: 1, Table: table), (2, table)], partitions: 1).Collect();
+
+        Assert.NotSame(table, records[0].Table);
+        Assert.Same(records[0].Table, records[1].Table);
     }
 
     [Fact]

@@ -30,10 +30,17 @@ internal sealed class MessageCopier(bool runsQueries)
     public static Message Copy(Message message) =>
         CanChange(message) ? (Message)new MessageCopier(runsQueries: true).CopyAll(message) : message;
 
-    /// <summary>The same for a record of any type, which the copy keeps.</summary>
+    /// <summary>
+    /// The same for records of any type, which must not change meanwhile. A part that they share
+    /// is copied once, so records that refer to each other cost no more than others.
+    /// </summary>
     /// <inheritdoc cref="Copy"/>
-    public static T CopyRecord<T>(T record) =>
-        record is object value && CanChange(value) ? (T)new MessageCopier(runsQueries: false).CopyAll(value) : record;
+    public static IEnumerable<T> CopyRecords<T>(IEnumerable<T> records)
+    {
+        var copier = new MessageCopier(runsQueries: false);
+        foreach (var record in records)
+            yield return record is object value && CanChange(value) ? (T)copier.CopyAll(value) : record;
+    }
 
     private static bool CanChange(object value)
     {
@@ -109,7 +116,7 @@ internal sealed class MessageCopier(bool runsQueries)
     {
         var copy = CopyChangeable(value);
         while (_shallowCopies.TryPop(out var part)) CopyParts(part);
-        foreach (var (table, item) in _hashTables) CallGeneric(nameof(Rehash), item, table);
+        while (_hashTables.TryPop(out var next)) CallGeneric(nameof(Rehash), next.Item, next.Table);
         return copy;
     }
 

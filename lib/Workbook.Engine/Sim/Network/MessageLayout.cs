@@ -105,6 +105,8 @@ internal sealed class MessageLayout
             || type == typeof(StringBuilder)
             || type.IsAssignableTo(typeof(JsonNode))
             || type.IsAssignableTo(typeof(ITuple))
+            || type is { Namespace: "System.Dynamic", Name: "ExpandoObject" or "ExpandoData" }
+            || type is { Namespace: "System.Xml.Linq", Name: not ("XName" or "XNamespace") }
             || type.Namespace?.Split('.') is ["System", "Collections" or "Linq", ..];
     }
 

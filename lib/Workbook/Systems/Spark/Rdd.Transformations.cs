@@ -117,6 +117,13 @@ public abstract partial class Rdd<T>
         return MapPartitions(operation, (records, _) => records.Select(map), keepsPartitioner);
     }
 
+    /// <summary>A map whose function neither changes nor keeps a record.</summary>
+    internal Rdd<TResult> MapWithoutCopying<TResult>(Func<T, TResult> map) =>
+        new NarrowRdd<T, TResult>(this, "map", (records, _) => records.Select(map), keepsPartitioner: false)
+        {
+            OnlyReads = true,
+        };
+
     internal Rdd<TResult> MapPartitions<TResult>(
         string operation, Func<IEnumerable<T>, OperationScope, IEnumerable<TResult>> transform,
         bool keepsPartitioner = false) =>

@@ -84,6 +84,14 @@ public abstract partial class Rdd<T> : Rdd
     /// <summary>The records of a partition: kept, from the checkpoint, or computed now.</summary>
     internal IEnumerable<T> Read(int partition, TaskContext task)
     {
+        var isStored = StorageLevel != StorageLevel.None || IsMarkedForCheckpoint;
+        var records = ReadWithoutCopying(partition, task);
+        return isStored ? RecordCopies<T>.Of(records) : records;
+    }
+
+    /// <summary>The same for a function of ours that neither changes nor keeps them.</summary>
+    internal IEnumerable<T> ReadWithoutCopying(int partition, TaskContext task)
+    {
         if (StorageLevel != StorageLevel.None && task.Executor.FindCachedBlock(this, partition) is { } cachedBlock)
         {
             task.Metrics.CacheHits++;
@@ -98,7 +106,7 @@ public abstract partial class Rdd<T> : Rdd
             return Compute(partition, task);
         }
 
-        return RecordCopies<T>.Of(ComputeBlock(partition, task).Records);
+        return ComputeBlock(partition, task).Records;
     }
 
     /// <summary>Computes a partition from its parents, ignoring its own cache.</summary>
@@ -119,7 +127,7 @@ public abstract partial class Rdd<T> : Rdd
         return block;
     }
 
-    private IEnumerable<T> ReadCheckpoint(int partition, TaskContext task)
+    private T[] ReadCheckpoint(int partition, TaskContext task)
     {
         var block = task.Executor.ReadCheckpoint(this, partition);
         if (StorageLevel == StorageLevel.None) return ReadBlock(block, task);
@@ -135,9 +143,9 @@ public abstract partial class Rdd<T> : Rdd
         task.Metrics.CheckpointBytes += block.Bytes;
     }
 
-    private static IEnumerable<T> ReadBlock(Block block, TaskContext task)
+    private static T[] ReadBlock(Block block, TaskContext task)
     {
         task.Metrics.CachedBytesRead += block.Bytes;
-        return RecordCopies<T>.Of(((Block<T>)block).Records);
+        return ((Block<T>)block).Records;
     }
 }

@@ -42,7 +42,7 @@ public static class LogisticRegression
         {
             // The function must keep this round's weights, in case Spark runs it again.
             var oldWeights = weights;
-            var gradient = points.Map(point =>
+            var gradient = points.MapWithoutCopying(point =>
             {
                 var likelihood = 1 / (1 + Math.Exp(-point.Y * ComputeMargin(oldWeights, point.X)));
                 var scale = (likelihood - 1) * point.Y;

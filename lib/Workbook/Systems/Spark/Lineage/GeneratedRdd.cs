@@ -12,7 +12,7 @@ internal sealed class GeneratedRdd<T>(
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytesOf(partition);
-        return RecordCopies<T>.Of(task.CreateScope(this, partition).Produce(() => generate(partition)));
+        return RecordCopies<T>.OfStream(task.CreateScope(this, partition).Produce(() => generate(partition)));
     }
 
     internal override long SourceBytesOf(int partition) => bytesOf(partition);

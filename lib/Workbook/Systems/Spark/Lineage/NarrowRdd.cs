@@ -21,10 +21,14 @@ internal sealed class NarrowRdd<T, TResult> : Rdd<TResult>
         if (keepsPartitioner) Partitioner = parent.Partitioner;
     }
 
+    /// <summary>Whether its function neither changes nor keeps the parent's records.</summary>
+    public bool OnlyReads { get; init; }
+
     internal override IEnumerable<TResult> Compute(int partition, TaskContext task)
     {
         var scope = task.CreateScope(this, partition);
-        return _transform(scope.Consume(_parent.Read(partition, task)), scope);
+        var records = OnlyReads ? _parent.ReadWithoutCopying(partition, task) : _parent.Read(partition, task);
+        return _transform(scope.Consume(records), scope);
     }
 }
 

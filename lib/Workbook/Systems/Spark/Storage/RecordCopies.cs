@@ -10,9 +10,13 @@ internal static class RecordCopies<T>
 {
     private static readonly bool IsImmutable = MessageLayout.IsAlwaysImmutable(typeof(T));
 
+    /// <summary>Copies of a partition's stored records.</summary>
     public static IEnumerable<T> Of(IEnumerable<T> records) =>
-        IsImmutable ? records : records.Select(MessageCopier.CopyRecord);
+        IsImmutable ? records : MessageCopier.CopyRecords(records);
 
-    public static T[] ToArray(T[] records) =>
-        IsImmutable ? records : Array.ConvertAll(records, MessageCopier.CopyRecord);
+    /// <summary>Copies of records that are made one by one, perhaps in one buffer.</summary>
+    public static IEnumerable<T> OfStream(IEnumerable<T> records) =>
+        IsImmutable ? records : records.SelectMany(record => Of([record]));
+
+    public static T[] ToArray(T[] records) => IsImmutable ? records : [.. Of(records)];
 }
