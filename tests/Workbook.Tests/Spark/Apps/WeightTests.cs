@@ -25,6 +25,10 @@ public sealed class WeightTests
     [InlineData("source;target;w\na;b;0,5", "weights: 3")]
     [InlineData("a b {'count': 2}\nb a {}", "weights: \"count\"")]
     [InlineData("1 2 9\n2 1 8", "weights: 3")]
+    [InlineData(",u,v,count\n0,a,b,9\n1,a,c,1\n2,b,a,4\n3,c,a,4", "weights: 4")]
+    [InlineData("from;to;km\na;b;1.900,50", "weights: 3")]
+    [InlineData("from,to,amount,share\na,b,$900,90%", "weights: 4")]
+    [InlineData("from,to,edge_weight\na,b,NA", "weights: 3")]
     [InlineData("i,j,kind,n\n1,2,x,7\n2,1,y,8", "weights: 4")]
     [InlineData("i,j,kind,weight\n1,2,x,7\n2,1,y,8", "columns: (1, 2), weights: 4")]
     [InlineData("from,to,weight\na,NA,1\nb,a,2", "columns: (1, 2), weights: 3")]
@@ -53,6 +57,10 @@ public sealed class WeightTests
             new WeightColumn[] { "km", 0, 2, 5 },
             weights => Assert.Throws<SparkException>(() => EdgeList.Parse(table, weights: weights)));
     }
+
+    [Fact]
+    public void A_comma_in_a_weight_is_not_taken_for_one_more_column() => Assert.Throws<SparkException>(
+        () => EdgeList.Parse(["a,b,900", "a,c,1,250", "b,a,3"], columns: (1, 2), weights: 3));
 
     [Fact]
     public void An_undirected_link_has_its_weight_both_ways_and_a_loop_has_it_once() => Assert.Equal(

@@ -22,6 +22,9 @@ internal static class EdgeHeader
 
     private static readonly Regex Time = new(@"^((19|20)\d\d$|\d+[-/:]\d[-+.:/ \dTZ]*$|\d\d?\.\d\d?\.\d{4})");
 
+    private static readonly Regex Amount =
+        new(@"^[-+]?\p{Sc}?\s?(?=[.,]?\d)\d*([.,'\s]\d{3})*([.,]\d*)?([eE][-+]?\d+)?\s?[\p{Sc}%]?$");
+
     private static readonly Regex Numeric = new(@"^[-+.]*\d[-+.,:/ \deETZ]*$");
 
     /// <summary>Whether a row is a header that names the ends of the links in the rows below it.</summary>
@@ -77,6 +80,9 @@ internal static class EdgeHeader
 
     /// <summary>Whether a column's name says that it numbers rows or pages.</summary>
     public static bool IsId(string name) => IdName.IsMatch(name);
+
+    /// <summary>Whether a field is a number as people write it: 5, 1.900,50, $900 or 90%.</summary>
+    public static bool IsAmount(string field) => Amount.IsMatch(field);
 
     /// <summary>Whether a field is a number, a date or a time.</summary>
     public static bool IsNumeric(string field) => Numeric.IsMatch(field);

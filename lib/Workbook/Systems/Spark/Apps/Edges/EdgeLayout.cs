@@ -149,12 +149,21 @@ internal sealed class EdgeLayout
 
     public List<int> ListOtherColumns(params int[] columns) => [.. Enumerable.Range(0, Width).Except(columns)];
 
-    /// <summary>The first other column with numbers. It is only good for advice.</summary>
+    /// <summary>
+    /// The columns that could hold weights, by their names. pandas leaves the corner above its row
+    /// numbers empty.
+    /// </summary>
+    public IEnumerable<int> ListPossibleWeights() => ListOtherColumns(From, To).Where(column =>
+        Names.ElementAtOrDefault(column) is not { } name || !(EdgeHeader.IsId(name) || (column == 0 && name == "")));
+
+    /// <summary>A column of numbers after the link's ends. It is only good for advice.</summary>
     public int? SuggestWeight()
     {
         var rows = ReadSample(SampleLines)[(HasHeader ? 1 : 0)..];
-        return ListOtherColumns(From, To).Cast<int?>().FirstOrDefault(
-            column => rows.Exists(row => EdgeHeader.IsNumeric(row.ElementAtOrDefault(column!.Value) ?? "")));
+        return ListPossibleWeights()
+            .Where(column => column > To && rows.Exists(row => column < row.Length && EdgeHeader.IsAmount(row[column])))
+            .Cast<int?>()
+            .FirstOrDefault();
     }
 
     public string NameOf(int column) =>

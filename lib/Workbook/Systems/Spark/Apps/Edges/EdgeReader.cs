@@ -108,7 +108,7 @@ internal sealed class EdgeReader(EdgeOptions options, EdgeDoubts doubts)
                 "put # before that line if it is no link, or pass EdgeList the right separator:, columns: or weights:");
 
         var hasEmptyEnd = count > layout.Width && rows.Fields.Skip(layout.Width).All(field => field.Length == 0);
-        var mayVary = !layout.HasHeader && (options.Columns is not null || !layout.HasKnownEnds);
+        var mayVary = layout is { HasHeader: false, Weight: null } && (options.Columns is not null || !layout.HasKnownEnds);
         if (hasEmptyEnd || mayVary) return;
         throw RefuseRow(layout, rows, $"{count} columns instead of {layout.Width}",
             "give each link its own line, put quotes around names that contain the separator, "
@@ -185,7 +185,7 @@ internal sealed class EdgeReader(EdgeOptions options, EdgeDoubts doubts)
         if (_hashtag is { Text: [var sign, ..] } && pages.Any(page => page.StartsWith(sign))) DoubtHashtag();
         var weights = _weights.Finish(_layouts[0].File, links.Count);
         var graph = new GraphCheck(_layouts, pages, links, options, doubts);
-        graph.Run(hasWeightAttributes: _weights.UsesAttributes);
+        graph.Run(hasWeightAttributes: _weights.UsesAttributes && options.Weights is null);
         if (_layouts[0] is var first && (first.HasHeader || doubts.Has("header")))
             CheckRemark(first, first.FirstLine, string.Join(' ', first.FirstRow));
         doubts.ThrowIfAny();

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Workbook.Data;
 
@@ -34,11 +33,8 @@ internal sealed class EdgeWeights(EdgeOptions options, EdgeDoubts doubts)
                 $"can't have its weights in column {weight + 1}: name a column beside the two ends, counted from 1");
         if (!options.LeavesWeightsOpen || !layout.HasKnownEnds || layout.Weight is not null) return;
 
-        // pandas leaves the corner above its row numbers empty.
-        _watchedColumns = layout.ListOtherColumns(layout.From, layout.To)
-            .Select(column => (Column: column, Name: layout.Names.ElementAtOrDefault(column) ?? ""))
-            .Where(other => other is not (0, "") && !EdgeHeader.IsId(other.Name))
-            .Select(other => (other.Column, Watch(layout, layout.NameOf(other.Column), $"{other.Column + 1}")))
+        _watchedColumns = layout.ListPossibleWeights()
+            .Select(column => (column, Watch(layout, layout.NameOf(column), $"{column + 1}")))
             .ToArray();
     }
 
@@ -81,11 +77,14 @@ internal sealed class EdgeWeights(EdgeOptions options, EdgeDoubts doubts)
             doubts.Add("weights", firstFile, $"has no column {EdgeDoubts.Quote(name)}: pass a name from its header, "
                 + "or the column's number, to EdgeList as weights:");
 
-        var numeric = _candidates.Where(candidate => candidate.Value.HasMostlyNumbers).ToList();
+        var numeric = _candidates
+            .Where(other => other.Value.HasMostlyNumbers
+                || other.Key.Contains(WeightColumn.UsualName, StringComparison.OrdinalIgnoreCase))
+            .ToList();
         if (numeric is [var (_, first), ..])
         {
             var choices = numeric.Select(other => $"weights: {other.Value.Option} for {other.Key}");
-            doubts.Add("weights", first.File, $"has numbers from line {first.Line} on that could be weights: pass "
+            doubts.Add("weights", first.File, $"has values from line {first.Line} on that could be weights: pass "
                 + $"weights: false to EdgeList to let every link count the same, or {string.Join(", or ", choices)}");
         }
 
@@ -127,26 +126,22 @@ internal sealed class EdgeWeights(EdgeOptions options, EdgeDoubts doubts)
     /// <param name="Option">The value of <c>weights:</c> that would read it.</param>
     private sealed record Candidate(EdgeFile File, string Option)
     {
-        private long _numbers;
-        private long _texts;
+        private const int SampleFields = 1_000;
 
-        /// <summary>The first line in which it has a number.</summary>
+        private int _fields;
+        private int _numbers;
+
+        /// <summary>The first line that has it.</summary>
         public int Line { get; private set; }
 
-        public bool HasMostlyNumbers => _numbers > 0 && _numbers >= _texts;
+        public bool HasMostlyNumbers => _numbers > 0 && 2 * _numbers >= _fields;
 
         public void Count(ByteString field, int line)
         {
-            if (field.Length == 0) return;
-            var beginsWithLetter = char.IsAsciiLetter((char)field.Span[0]);
-            if (beginsWithLetter || !double.TryParse(field.Span, CultureInfo.InvariantCulture, out _))
-            {
-                _texts++;
-                return;
-            }
-
-            if (_numbers == 0) Line = line;
-            _numbers++;
+            if (Line == 0) Line = line;
+            if (field.Length == 0 || _fields == SampleFields) return;
+            _fields++;
+            if (EdgeHeader.IsAmount(field)) _numbers++;
         }
     }
 }
