@@ -80,7 +80,7 @@ public sealed class ChangedRecordTests
     {
         int[] table = [1];
 
-        var records = new SparkContext().Parallelize([(Id: 1, Table: table), (2, table)], partitions: 1).Collect();
+        var records = new SparkContext().Parallelize([(Id: 1, Table: table), (Id: 2, Table: table)], 1).Collect();
 
         Assert.NotSame(table, records[0].Table);
         Assert.Same(records[0].Table, records[1].Table);
