@@ -74,7 +74,12 @@ internal static partial class DibFile
         }
     }
 
-    /// <summary>A line with only a comment, in any language that a cell can have.</summary>
-    [GeneratedRegex(@"^[ \t]*(//|#|%%|--|<!--)[ \t]*(?<tag>\w+[-_]\w+)[ \t]*(-->)?[ \t\r]*$", RegexOptions.Multiline)]
+    /// <summary>
+    /// A line with only a comment, in any language that a cell can have. A reason may follow the
+    /// tag, after a colon, a comma, a dash or a parenthesis.
+    /// </summary>
+    [GeneratedRegex(
+        @"^[ \t]*(//|/\*|#|%%|--|<!--)[ \t]*(?<tag>\w+[-_]\w+)[ \t]*([:,(–—].*|-[ -].*|\*/)?[ \t\r]*$",
+        RegexOptions.Multiline)]
     private static partial Regex TagCommentRegex();
 }

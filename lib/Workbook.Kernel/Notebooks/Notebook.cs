@@ -137,8 +137,18 @@ public sealed partial record Cell(string Id, CellKind Kind, string Source, IRead
     internal Cell WithoutTag(string tag) =>
         this with { Tags = [.. Tags.Where(other => !CellTag.IsAmong([other], tag))] };
 
-    /// <summary>A first comment “solution”, or Quarto's tag, perhaps after magic commands.</summary>
+    /// <summary>
+    /// A first comment “solution”, or Quarto's tag, perhaps after magic commands. The plural may
+    /// also begin an ordinary sentence, such as “Solutions of x * x = 4”.
+    /// </summary>
     [GeneratedRegex(
-        @"\A(\s|#!.*\n|//\|.*\n)*(//[\s/*=#-]*|/\*[\s*=#-]*|//\|\s*tags:.*\b)solutions?\b", RegexOptions.IgnoreCase)]
+        """
+        \A(\s|\#!.*\n|//\|.*\n)*
+        ( (//[ \t/*=\#-]*\r?\n\s*)*//[ \t/*=\#-]* | (/\*|<!--)[\s*=\#-]* | //\|\s*tags:.*\b )
+        ( solution\b
+        | solutions\b(?![ \t]+\p{L})
+        | solutions[ \t]+(to|for|of[ ](the[ ])?(exercise|homework|lab|part|problem|question|task)s?)\b )
+        """,
+        RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex SolutionLineRegex();
 }

@@ -41,7 +41,7 @@ internal static partial class HidingOptions
         """
         (?<![\w-])(echo|include|output)["']?[ ]*[:=][ "']*(false|f|no|off)\b
         | (?<![\w-])echo["']?[ ]*[:=][ ]*([\[\d!-]|c\()    # only some lines, or a condition
-        | \bremove[-_](cell|input|output)\b
+        | \bremove[-_](cell|input|output)(?![\w-])
         """,
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex HidingRegex();

@@ -78,7 +78,7 @@ internal sealed class NotebookText
 
         return $"{Label}: readers can't run {Words.Count(count, "cell")} without your removed code; "
             + $"to publish it in a fold, use {CellTag.Describe(File, CellTag.HideCell, CellTag.HideInput)}, "
-            + "or move any #r and using lines into a separate cell if only those are needed.";
+            + "or move any #r and using lines into a separate cell without comments, if only those are needed.";
     }
 
     public DraftState ReadDraftState()

@@ -70,7 +70,8 @@ internal sealed class EmbeddedFiles(Course course, string notebook, LargeParts? 
             return new(url, PageLinks.LeftOutHref);
         }
 
-        if ((isFrame || isPart) && _copies.IsCopy(file))
+        // As in a site, a file that the notebook itself names is meant, unless it is a page.
+        if ((isPart || IsHtml(file)) && _copies.IsCopy(file))
             return new(url, Href: "", Problem: "looks like a copy of a page; remove the link, or rename the file");
         if (_addressesByName.TryGetValue(name, out var address)) return new(url, address + fragment, name);
 

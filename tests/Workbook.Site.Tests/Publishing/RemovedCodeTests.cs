@@ -155,6 +155,29 @@ public sealed class RemovedCodeTests : IDisposable
     }
 
     [Theory]
+    [InlineData("// Solutions of x * x = 4\nPlugh")]
+    [InlineData("// ----------\nsolutions.Add(Plugh);")]
+    [InlineData("var Plugh = 0; // solutions")]
+    public async Task Code_about_solutions_is_no_solution(string code)
+    {
+        Assert.Empty((await RenderAsync(Code("a", code))).Failures);
+        Assert.Contains("Plugh", ReadPage());
+    }
+
+    [Theory]
+    [InlineData("#!csharp\n/* remove-cell */")]
+    [InlineData("#!csharp\n// remove-input: the answer key")]
+    [InlineData("#!markdown\n<!-- remove-cell -->")]
+    [InlineData("#!markdown\n<!-- solution -->")]
+    public async Task A_dib_files_comment_may_have_any_form(string start)
+    {
+        _course.Write("sheet.dib", $"#!markdown\n# Sheet\n{start}\n{Secret}");
+
+        Assert.Empty((await RenderAsync()).Failures);
+        Assert.Empty(SiteBytes.FindFiles(Site, Secret));
+    }
+
+    [Theory]
     [InlineData("The name 'Solve' does not exist in the current context", true)]
     [InlineData("'Bank' does not contain a definition for 'Pay'", true)]
     [InlineData("'Bank' does not contain a definition for 'Summ'", false)]

@@ -161,7 +161,8 @@ public sealed class StandalonePageTests : IDisposable
     {
         foreach (var file in (string[])["exam.md", "old/quiz.md", name]) _folder.Write(file, $"{Secret} in {file}");
         _folder.Write("demo.html", $"Plugh <script src='{name}'></script><iframe src='{name}'></iframe>");
-        var frames = $"<iframe src='demo.html'></iframe><iframe src='{name}'></iframe>";
+        var frames = "<iframe src='demo.html'></iframe>";
+        if (name.EndsWith(".html", StringComparison.Ordinal)) frames += $"<iframe src='{name}'></iframe>";
 
         var result = await _folder.RenderAsync(_folder.Write("mine.md", frames));
 

@@ -46,6 +46,9 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
         return text.Length > 0 ? (start.Token.Name[1] - '0', text) : null;
     }
 
+    /// <summary>Whether a block is a note, a quotation or a fold.</summary>
+    public static bool IsAside(HtmlBlock block) => AsideRegex().IsMatch(block.Lines.ToString());
+
     /// <summary>The text with the first heading of one of its blocks at level 1.</summary>
     public static string RaiseHeading(string markdown, HtmlBlock block) =>
         HeadingRegex().Replace(markdown, "<h1${rest}</h1>", count: 1, block.Span.Start);
@@ -83,7 +86,8 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
     private string RewriteText(string text)
     {
         var escapedText = TagRegex().Replace(text, falseTag => WebUtility.HtmlEncode(falseTag.Value));
-        var isLiteral = _openElements.Exists(name => name is "pre" or "code" or "svg" or "math" or "select");
+        var isLiteral = _openElements.Exists(
+            name => name is "pre" or "code" or "kbd" or "samp" or "tt" or "svg" or "math" or "select");
         return isLiteral ? escapedText : Formulas.MarkInHtml(escapedText);
     }
 
@@ -140,6 +144,9 @@ internal sealed partial class AuthorHtml(string markdown, PageLinks links)
 
     [GeneratedRegex(@"</(?<name>[A-Za-z][A-Za-z0-9-]*)\s*>")]
     private static partial Regex EndTagRegex();
+
+    [GeneratedRegex(@"<(aside|blockquote|details|summary|\w+\s[^>]*\balert)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex AsideRegex();
 
     /// <summary>HTML's void elements, and those whose end tag is optional.</summary>
     [GeneratedRegex(

@@ -223,8 +223,12 @@ internal sealed partial class MarkdownText
         return markdown[..underline.Start] + markdown[underline].Replace('-', '=') + markdown[underline.End..];
     }
 
-    private static LeafBlock? FindTitle(MarkdownDocument document) =>
-        document.Descendants<LeafBlock>().FirstOrDefault(block => ReadHeading(block)?.Text.Length > 0);
+    /// <summary>A smaller heading in a note or a quotation names only that box.</summary>
+    private static LeafBlock? FindTitle(MarkdownDocument document) => document.Descendants<LeafBlock>()
+        .FirstOrDefault(block => ReadHeading(block) is (var level, [_, ..]) && (level == 1 || !IsAside(block)));
+
+    private static bool IsAside(LeafBlock block) =>
+        block.Parent is not MarkdownDocument || (block is HtmlBlock html && AuthorHtml.IsAside(html));
 
     private static (int Level, string Text)? ReadHeading(LeafBlock block) => block switch
     {

@@ -43,9 +43,11 @@ internal static partial class SolutionMarks
     [GeneratedRegex(
         """
         (?-i: (?<!`)BEGIN[ ]SOLUTION )                      # nbgrader and Otter
-        | //[ \t]*solutions?[ \t\r:.]*$                     # the word alone, in any comment
+        | //[ \t]*solution[ \t\r:.]*$                       # the word alone, in any comment
+        | ^[ \t]*//[ \t]*solutions[ \t\r:.]*$
         | /\*[\s*]*solutions?[\s:.*]*\*/
-        | /[/*](?<=(\A|(```|~~~).*\n)\s*/[/*])[ \t*]*solutions?\b # the start of a file or a code block
+        | /[/*](?<=(\A|(```|~~~).*\n)\s*/[/*])[ \t*]*       # the start of a file or a code block
+            solution(s[ ](to|for))?\b
         | <summary>(\s|<\w+>)*solutions?[\s:.]*<            # a fold
         | ^```+[ ]*\{solution\b                             # MyST
         | ^[ \t>*-]*:::+[ \t]*(\{[.]?|\{\#(?=sol-))?sol(ution)?\b # Pandoc and Quarto

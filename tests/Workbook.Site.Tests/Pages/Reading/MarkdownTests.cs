@@ -56,6 +56,8 @@ public sealed class MarkdownTests
     [InlineData("Words\n\n### A\n\n# B", "Words\n\n# A\n\n# B")]
     [InlineData("![](data:;base64,AAAA)\n## A", "![](data:;base64,AAAA)\n# A")]
     [InlineData("A\n---", "A\n===")]
+    [InlineData("> ### Note\n\n## A", "> ### Note\n\n# A")]
+    [InlineData("<div class=alert><h4>Note</h4></div>\n\n# A", "<div class=alert><h4>Note</h4></div>\n\n# A")]
     public void The_first_heading_is_the_title_at_any_level(string text, string raised)
     {
         var cells = MarkdownText.EnsureTitle([Code("c", "## C"), Text("No heading"), Text(text), Text("## D")]);
@@ -72,6 +74,7 @@ public sealed class MarkdownTests
     [InlineData(@"<div>\begin{align}a &= b\end{align}</div>", @"$$\begin{align}a &= b\end{align}$$")]
     [InlineData(@"See \eqref{a} and 2\ref{b}, not `\ref{c}`.", @"$\eqref{a}$", @"$\ref{b}$")]
     [InlineData(@"<div>From 5$ or 6$ to $7 or $10, and \$a\$</div>")]
+    [InlineData("<div><kbd>$HOME/$USER</kbd></div>")]
     [InlineData("<div title='$a$'><pre>$b$</pre><code>$c$</code><script>$d$</script><svg>$e$</svg></div>")]
     public void Formulas_are_found_in_HTML_and_as_references(string text, params string[] formulas)
     {
