@@ -105,7 +105,7 @@ internal sealed class EdgeReader(EdgeOptions options, EdgeDoubts doubts)
         var count = rows.Fields.Count;
         if (count <= lastColumn)
             throw RefuseRow(layout, rows, $"only {Words.Count(count, "column")}",
-                "put # before that line if it is no link, or pass EdgeList the right separator:, columns: or weights:");
+                "put # before that line if it is no link, or pass EdgeList the right separator: and columns:");
 
         var hasEmptyEnd = count > layout.Width && rows.Fields.Skip(layout.Width).All(field => field.Length == 0);
         var mayVary = layout is { HasHeader: false, Weight: null } && (options.Columns is not null || !layout.HasKnownEnds);
