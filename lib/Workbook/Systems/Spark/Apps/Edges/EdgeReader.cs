@@ -108,7 +108,8 @@ internal sealed class EdgeReader(EdgeOptions options, EdgeDoubts doubts)
                 "put # before that line if it is no link, or pass EdgeList the right separator: and columns:");
 
         var hasEmptyEnd = count > layout.Width && rows.Fields.Skip(layout.Width).All(field => field.Length == 0);
-        var mayVary = layout is { HasHeader: false, Weight: null } && (options.Columns is not null || !layout.HasKnownEnds);
+        var mayVary = layout is { HasHeader: false, Weight: null }
+            && (options.Columns is not null || !layout.HasKnownEnds);
         if (hasEmptyEnd || mayVary) return;
         throw RefuseRow(layout, rows, $"{count} columns instead of {layout.Width}",
             "give each link its own line, put quotes around names that contain the separator, "
