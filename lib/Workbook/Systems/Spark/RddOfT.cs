@@ -1,3 +1,4 @@
+using Workbook.Sim;
 using Workbook.Spark.Scheduling;
 using Workbook.Spark.Storage;
 
@@ -84,9 +85,10 @@ public abstract partial class Rdd<T> : Rdd
     /// <summary>The records of a partition: kept, from the checkpoint, or computed now.</summary>
     internal IEnumerable<T> Read(int partition, TaskContext task)
     {
+        // A later action may read a stored partition again, so a function must not change it.
         var isStored = StorageLevel != StorageLevel.None || IsMarkedForCheckpoint;
         var records = ReadWithoutCopying(partition, task);
-        return isStored ? RecordCopies<T>.Of(records) : records;
+        return isStored ? Copies.Of(records) : records;
     }
 
     /// <summary>The same for a function of ours that neither changes nor keeps them.</summary>

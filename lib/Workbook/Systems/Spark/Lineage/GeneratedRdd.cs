@@ -1,6 +1,6 @@
 using Workbook.Data;
+using Workbook.Sim;
 using Workbook.Spark.Scheduling;
-using Workbook.Spark.Storage;
 
 namespace Workbook.Spark.Lineage;
 
@@ -12,7 +12,7 @@ internal sealed class GeneratedRdd<T>(
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytesOf(partition);
-        return RecordCopies<T>.OfStream(task.CreateScope(this, partition).Produce(() => generate(partition)));
+        return Copies.OfStream(task.CreateScope(this, partition).Produce(() => generate(partition)));
     }
 
     internal override long SourceBytesOf(int partition) => bytesOf(partition);
@@ -28,7 +28,7 @@ internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int pa
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytesOf(partition);
-        return RecordCopies<T>.Of(SliceOf(partition));
+        return Copies.Of(SliceOf(partition));
     }
 
     internal override long SourceBytesOf(int partition)

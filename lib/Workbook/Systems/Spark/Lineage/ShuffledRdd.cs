@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using Workbook.Sim;
 using Workbook.Spark.Scheduling;
 using Workbook.Spark.Shuffle;
-using Workbook.Spark.Storage;
 
 namespace Workbook.Spark.Lineage;
 
@@ -31,7 +31,7 @@ internal abstract class ShuffledRdd<TKey, TValue, TResult> : Rdd<(TKey Key, TRes
         }
 
         var blocks = outputs.Select(output => ((MapOutput<TKey, TValue>)output).BlockOf(partition));
-        return [.. blocks.Select(RecordCopies<(TKey Key, TValue Value)>.ToArray)];
+        return [.. blocks.Select(Copies.OfArray)];
     }
 }
 
