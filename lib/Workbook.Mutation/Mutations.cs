@@ -89,7 +89,7 @@ internal static class Mutations
     private static bool IsOutsideProtocol(SyntaxNode node) => node switch
     {
         InvocationExpressionSyntax { Expression: IdentifierNameSyntax name } =>
-            name.Identifier.Text is "Assert" or "Note" or "RecordEvent",
+            name.Identifier.Text is "Assert" or "AssertInvariant" or "Obeys" or "Note" or "RecordEvent",
         MethodDeclarationSyntax method => method.Identifier.Text is "ToString" or "ToMimeBundle",
         InterpolatedStringExpressionSyntax => true,
         IfStatementSyntax { Else: null } guard =>
@@ -107,6 +107,7 @@ internal static class Mutations
             NeedsRuleOff(conjunction.Left) || NeedsRuleOff(conjunction.Right),
         PrefixUnaryExpressionSyntax { Operand: MemberAccessExpressionSyntax rule } =>
             rule.Expression.ToString().EndsWith("rules", StringComparison.OrdinalIgnoreCase),
+        PrefixUnaryExpressionSyntax { Operand: InvocationExpressionSyntax call } => $"{call.Expression}" == "Obeys",
         _ => false,
     };
 

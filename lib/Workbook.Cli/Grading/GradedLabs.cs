@@ -52,7 +52,7 @@ internal static class GradedLabs
         typeof(Process), typeof(Sender), typeof(Caller), typeof(NodeId), typeof(Instant), typeof(Durations),
         typeof(DiskExtensions), typeof(StateJson),
         typeof(Rng), typeof(Delay), typeof(TimerHandle), typeof(AttemptGroup), typeof(NoteText), typeof(IDisk),
-        typeof(Journal<>),
+        typeof(Journal<>), typeof(IRequest<>),
         typeof(TraceEvent), typeof(NodeHalted), typeof(RoleChange),
         typeof(AssertionException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
         typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),

@@ -14,6 +14,14 @@ public abstract record Message
 }
 
 /// <summary>
+/// Marks a message as a request, and names its reply:
+/// <c>record Prepare(string Name) : Message, IRequest&lt;Vote&gt;</c>. <c>Call(server, prepare)</c>
+/// then needs no type argument.
+/// </summary>
+/// <typeparam name="TReply">The type of the reply.</typeparam>
+public interface IRequest<TReply> where TReply : Message;
+
+/// <summary>
 /// Marks a message that can't be serialized, because it holds functions or other objects in memory.
 /// Simulated machines can exchange it, but real processes can't.
 /// </summary>

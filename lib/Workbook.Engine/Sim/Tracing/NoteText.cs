@@ -15,8 +15,14 @@ public ref struct NoteText
 
     /// <summary>Called by the compiler.</summary>
     public NoteText(int literalLength, int formattedCount, Process process, out bool isTraced)
+        : this(literalLength, formattedCount, process, rule: false, out isTraced)
     {
-        isTraced = process.IsTraced;
+    }
+
+    /// <summary>Called by the compiler, for a note about a rule that is off.</summary>
+    public NoteText(int literalLength, int formattedCount, Process process, bool rule, out bool isTraced)
+    {
+        isTraced = !rule && process.IsTraced;
         IsTraced = isTraced;
         if (isTraced)
             _text = new DefaultInterpolatedStringHandler(literalLength, formattedCount, CultureInfo.InvariantCulture);

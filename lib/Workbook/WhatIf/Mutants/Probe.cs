@@ -123,15 +123,16 @@ internal sealed class Probe(int? mutantNumber)
         return task;
     }
 
-    /// <summary>Stands in for <see cref="Process.Assert"/>.</summary>
+    /// <summary>Stands in for <see cref="Process.Assert"/> and <c>AssertInvariant</c>.</summary>
     public static void Assert(
         bool assertion,
         [CallerArgumentExpression(nameof(assertion))] string text = "",
         [CallerMemberName] string method = "",
         [CallerFilePath] string path = "",
-        [CallerLineNumber] int line = 0)
+        [CallerLineNumber] int line = 0,
+        bool isChecked = true)
     {
-        if (assertion || s_current is not { } probe) return;
+        if (assertion || !isChecked || s_current is not { } probe) return;
         probe.FalseAssertion ??= new AssertionException(text, method, path, line);
     }
 
