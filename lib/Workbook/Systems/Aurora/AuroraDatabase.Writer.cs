@@ -136,13 +136,13 @@ public sealed partial class AuroraDatabase
         if (Epoch != epoch || !IsWriter) return null;
 
         // The next recovery annuls only this many numbers, so no record may lie beyond them (§4.3).
-        Assert(_isRuleOff || _lsn + changes.Count <= GetMaxAllowedLsn());
+        AssertInvariant(_lsn + changes.Count <= GetMaxAllowedLsn());
         var previousLsn = _lsn;
         var records = new List<LogRecord>();
         foreach (var (page, change) in changes)
         {
             var group = LogRecord.GroupOf(page);
-            Assert(_isRuleOff || _tails[group] <= _lsn);
+            AssertInvariant(_tails[group] <= _lsn);
             _lsn++;
             var isLastChange = records.Count == changes.Count - 1;
             var record = new LogRecord(_lsn, _tails[group], page, change, IsCpl: isLastChange, Epoch);
@@ -184,7 +184,7 @@ public sealed partial class AuroraDatabase
         if (reply is null || marks != _marks) return false;
 
         var hasMoved = marks.Acknowledge(node, write.Group, reply.Complete);
-        Assert(_isRuleOff || !IsWriter || marks.DurablePoint.Lsn >= DurablePoint.Lsn);
+        AssertInvariant(!IsWriter || marks.DurablePoint.Lsn >= DurablePoint.Lsn);
         DurablePoint = marks.DurablePoint;
         if (hasMoved) StreamToReplicas(_lsn, []);
         SendDurableReplies();
@@ -205,7 +205,7 @@ public sealed partial class AuroraDatabase
     /// </summary>
     private void AnswerWhenDurable(int page, long lsn, Caller client, KeyValueReply reply, bool isRead)
     {
-        Assert(_isRuleOff || IsWriter);
+        AssertInvariant(IsWriter);
         _pendingReplies.Add(new(LogRecord.GroupOf(page), lsn, isRead, () => Reply(client, reply)));
         SendDurableReplies();
     }

@@ -26,9 +26,6 @@ public sealed partial class AuroraDatabase(
 
     /// <summary>The numbers of the cached pages, least recently used first.</summary>
     private readonly List<int> _lruOrder = [];
-
-    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
-    private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Instant _leaseUntil;
 
     /// <summary>When the control plane last answered, or else when this database booted.</summary>
@@ -48,6 +45,8 @@ public sealed partial class AuroraDatabase(
 
     /// <summary>The pages that it has in memory.</summary>
     public IReadOnlyDictionary<int, Page> Cache => _cache;
+
+    protected override bool AreAllRulesOn { get; } = rules == AuroraRules.All;
 
     /// <inheritdoc/>
     protected override void Start()

@@ -26,9 +26,6 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
     private readonly Segment[] _copies =
         [.. Enumerable.Range(0, LogRecord.GroupCount).Select(group => new Segment(group, rules))];
     private readonly List<LsnRange> _annulledRanges = [];
-
-    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
-    private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Journal<StorageEntry>? _journal;
 
     /// <summary>Its copy of each protection group.</summary>
@@ -39,6 +36,8 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
 
     /// <summary>The records that this node added last.</summary>
     internal IReadOnlyList<LogRecord> LastAddedRecords { get; private set; } = [];
+
+    protected override bool AreAllRulesOn { get; } = rules == AuroraRules.All;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -64,7 +63,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
                 if (write.Epoch < Epoch) Note(new AcceptedOldEpoch(write.Epoch, Epoch));
                 PersistChanges(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
-                Assert(_isRuleOff || write.Epoch == Epoch);
+                AssertInvariant(write.Epoch == Epoch);
                 from.Reply(new WriteRecordsReply(_copies[write.Group].CompleteLsn));
                 break;
             case ReadPage read:
@@ -113,7 +112,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         if (entries.Count > 0) _journal!.Append(entries);
 
         // A copy that drops an annulled record is no longer complete up to that record.
-        Assert(_isRuleOff || Array.TrueForAll(_copies, HasLastCompleteRecord));
+        AssertInvariant(Array.TrueForAll(_copies, HasLastCompleteRecord));
     }
 
     private static bool HasLastCompleteRecord(Segment copy) =>
@@ -147,7 +146,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         if (copy.Read(read.Page, read.Point) is not { } page) return null;
 
         // A page has all changes up to the read point, and no later one (§4.2.3).
-        Assert(_isRuleOff || (copy.CompleteLsn >= neededLsn && page.Lsn <= read.Point.Lsn));
+        AssertInvariant(copy.CompleteLsn >= neededLsn && page.Lsn <= read.Point.Lsn);
         if (copy.CompleteLsn < neededLsn) Note(new ServedIncompletePage(read.Page, neededLsn));
         if (page.Lsn > read.Point.Lsn) Note(new ServedNewerPage(read.Page, page.Lsn, read.Point.Lsn));
         return page;

@@ -69,7 +69,7 @@ public sealed partial class Browser(TransparencyRules rules)
     private void Trust(ServerHello hello)
     {
         // §5.2: the browser trusts only certificates that a log has promised to publish.
-        if (_rules == TransparencyRules.All) Assert(hello.Promise is not null);
+        AssertInvariant(hello.Promise is not null);
         _promise = hello.Promise;
     }
 }

@@ -55,6 +55,8 @@ public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, Transparen
         return Complaint?.What ?? $"{Head!.Count} in the log, and nothing is wrong";
     }
 
+    protected override bool AreAllRulesOn { get; } = rules == TransparencyRules.All;
+
     /// <inheritdoc/>
     protected override void Start()
     {

@@ -42,6 +42,6 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher(peer: "browser",
             RefuteTree("The log's entries do not add up to its signed size.");
 
         // §5.3: the owner has read every entry under the signed root, or has raised the alarm.
-        if (_rules == TransparencyRules.All) Assert(Complaint is not null || _tree.Count == head.Count);
+        AssertInvariant(Complaint is not null || _tree.Count == head.Count);
     }
 }

@@ -26,7 +26,6 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     private readonly List<StateChange> _sent = [];
     private readonly List<StateChange> _hist = [];
     private readonly List<(Get Query, Caller Client)> _waitingQueries = [];
-    private readonly bool _isAnyRuleOff = rules != ChainRules.All;
 
     /// <summary>The number of the configuration in which this server got its predecessor.</summary>
     private long _predecessorSince;
@@ -81,6 +80,8 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     private bool IsAuthorizedTail => IsTail && (HasLease || !NeedsLease);
 
     private bool NeedsLease => rules.TailLease && rules.MasterDecides;
+
+    protected override bool AreAllRulesOn { get; } = rules == ChainRules.All;
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -176,7 +177,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
     private void Apply(StateChange change)
     {
         // Updates are applied in order and without gaps (§3, Update Propagation).
-        Assert(_isAnyRuleOff || change.Sequence == LastSequence + 1);
+        AssertInvariant(change.Sequence == LastSequence + 1);
         LastSequence = change.Sequence;
         Store(change);
         _lastUpdateByClient[change.ClientId] = change;
@@ -186,7 +187,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
         if (IsTail)
         {
             Acknowledge(change.Sequence);
-            Assert(_isAnyRuleOff || _sent.Count == 0);
+            AssertInvariant(_sent.Count == 0);
             return;
         }
 

@@ -17,13 +17,14 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
     : ChainServer(master, initialChain, ChainRules.All, options)
 {
     private readonly SortedDictionary<string, List<ObjectVersion>> _versionsByKey = new(StringComparer.Ordinal);
-    private readonly bool _isAnyRuleOff = rules != CraqRules.All;
 
     /// <summary>
     /// A sentence about a version that this server needed and did not have. Null until that
     /// happens.
     /// </summary>
     public string? MissingVersion { get; private set; }
+
+    protected override bool AreAllRulesOn { get; } = rules == CraqRules.All;
 
     /// <summary>
     /// The head answers updates, when their acknowledgment has come back to it (§2.2).
@@ -85,7 +86,7 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
         var newest = versions[^1];
 
         // The tail commits each update at once, so it has no dirty version.
-        Assert(_isAnyRuleOff || !IsTail || IsClean(newest));
+        AssertInvariant(!IsTail || IsClean(newest));
         var dirtyCount = versions.Count(version => !IsClean(version));
 
         // A consistency says how many dirty versions an answer may be ahead: none, if it is strong.
@@ -146,7 +147,7 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
     {
         if (change.Value is { } value)
         {
-            Assert(_isAnyRuleOff || VersionsOf(change.Key)[^1].Number < change.Sequence);
+            AssertInvariant(VersionsOf(change.Key)[^1].Number < change.Sequence);
             ObjectVersion version = new(change.Sequence, value);
             _versionsByKey[change.Key] = rules.KeepOldVersions ? [.. VersionsOf(change.Key), version] : [version];
         }
@@ -164,7 +165,7 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
         var versions = VersionsOf(update.Key);
 
         // A clean version replaces all older ones (§2.3).
-        Assert(_isAnyRuleOff || !IsClean(versions[^1]) || versions.Count == 1);
+        AssertInvariant(!IsClean(versions[^1]) || versions.Count == 1);
         var mustWait = rules.TestAndSetOnlyWhenClean && !IsClean(versions[^1]);
         return mustWait ? null : update.Apply(versions[0].Value);
     }

@@ -116,7 +116,7 @@ public sealed partial class DynamoServer
             var reply = await Ask<TReply>(node, makeRequest(hint));
             if (reply is not null)
             {
-                Assert(!rules.DistinctNodes || replies.TrueForAll(earlier => earlier.Node != node));
+                AssertInvariant(replies.TrueForAll(earlier => earlier.Node != node));
                 replies.Add((node, reply));
                 if (replies.Count == quorumSize) Reply(client, makeAnswer(replies.Select(entry => entry.Reply)));
             }

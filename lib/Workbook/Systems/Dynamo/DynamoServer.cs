@@ -32,6 +32,8 @@ public sealed partial class DynamoServer(
     /// <summary>This node's versions of a key.</summary>
     public Siblings this[string key] => _copies.GetValueOrDefault(key)?.Siblings ?? Siblings.None;
 
+    protected override bool AreAllRulesOn { get; } = rules == DynamoRules.All;
+
     /// <inheritdoc/>
     protected override void Start()
     {
@@ -118,8 +120,8 @@ public sealed partial class DynamoServer(
     private void SaveCopy(KeyCopy copy)
     {
         // A node never forgets a write that it has heard of, unless a later one replaces it.
-        Assert(!rules.KeepSiblings
-            || copy.Siblings.Context.Compare(this[copy.Key].Context) is CausalOrder.Equal or CausalOrder.After);
+        var order = copy.Siblings.Context.Compare(this[copy.Key].Context);
+        AssertInvariant(order is CausalOrder.Equal or CausalOrder.After);
         _copies[copy.Key] = copy;
         Disk.WriteAtomically(KeyFilePrefix + copy.Key, Encoding.UTF8.GetBytes(RecordText.Of(copy)));
         Disk.Flush();

@@ -36,7 +36,6 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
     private readonly NodeId _manager;
     private readonly FarmMemory _memory;
     private readonly FarmRules _rules;
-    private readonly bool _isRuleOff;
     private FarmConfiguration _configuration;
     private Instant _busyUntil;
     private Instant _leaseUntil;
@@ -51,7 +50,6 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         _configuration = initialConfiguration;
         _memory = memory;
         _rules = rules;
-        _isRuleOff = rules != FarmRules.All;
     }
 
     /// <summary>The objects in this machine's regions.</summary>
@@ -68,6 +66,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
 
     /// <summary>Keeps the processor busy with other work. The network card still answers.</summary>
     public void OccupyCpu(TimeSpan length) => _busyUntil = Now + length;
+
+    protected override bool AreAllRulesOn => _rules == FarmRules.All;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -185,7 +185,7 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                 SaveState(state with { Regions = backup.Regions, Changes = backup.Changes, IsBackedUp = true });
                 break;
             case CommitPrimary:
-                Assert(_isRuleOff || HoldsItsLocks(state));
+                AssertInvariant(HoldsItsLocks(state));
                 SaveState(state with { IsCommitted = true });
                 InstallChanges(state);
                 break;

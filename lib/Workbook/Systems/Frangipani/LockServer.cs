@@ -33,9 +33,6 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
     /// <summary>Leases whose locks are unknown after a reboot. They block all grants.</summary>
     private readonly HashSet<int> _unreportedLeases = [];
-
-    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
-    private readonly bool _isRuleOff = rules != FrangipaniRules.All;
     private Journal<TableEntry>? _journal;
     private int _lastLeaseNumber;
     private long _lastGrant;
@@ -81,6 +78,8 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     /// <summary>The workstations that wait for a lock.</summary>
     internal IEnumerable<NodeId> WaitersOf(int number) =>
         _locks.GetValueOrDefault(number)?.Queue.Select(waiter => waiter.From.Node) ?? [];
+
+    protected override bool AreAllRulesOn { get; } = rules == FrangipaniRules.All;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -190,7 +189,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
                 : request.Mode;
             _lastGrant++;
             lockState.Holders[request.Lease] = new Holder(mode, _lastGrant);
-            Assert(_isRuleOff || mode == LockMode.Read || lockState.Holders.Count == 1);
+            AssertInvariant(mode == LockMode.Read || lockState.Holders.Count == 1);
             from.Reply(new Granted(_lastGrant));
         }
     }

@@ -25,9 +25,6 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     private readonly SortedDictionary<int, Inode> _cache = [];
     private readonly HashSet<int> _dirtyBlocks = [];
     private readonly List<MetadataRecord> _unloggedRecords = [];
-
-    /// <summary>Whether any rule is switched off. The assertions need not hold then.</summary>
-    private readonly bool _isRuleOff = rules != FrangipaniRules.All;
     private Task _lastSave = Task.CompletedTask;
 
     /// <summary>The number of the lease, or 0 before the lock server has granted it.</summary>
@@ -174,7 +171,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         if (await OpenFile(directory, name, LockMode.Write) is not { } inode) return RefuseMissingFile(name);
 
         // File contents are not logged. A program that needs them on the disk calls Sync.
-        Assert(_isRuleOff || PeekBlock(inode.Number).Lock == LockMode.Write);
+        AssertInvariant(PeekBlock(inode.Number).Lock == LockMode.Write);
         _cache[inode.Number] = inode with { Text = text };
         _dirtyBlocks.Add(inode.Number);
         Note(new FileWritten(name, text));
@@ -207,6 +204,8 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     /// <summary>Returns a block's state, without taking its lock.</summary>
     internal BlockState PeekBlock(int block) =>
         new(_locks.GetValueOrDefault(block)?.Mode, _cache.GetValueOrDefault(block), _dirtyBlocks.Contains(block));
+
+    protected override bool AreAllRulesOn { get; } = rules == FrangipaniRules.All;
 
     /// <inheritdoc/>
     protected override void Start() => Spawn(async () =>
@@ -324,7 +323,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         _unloggedRecords.Add(new MetadataRecord(inodes));
         foreach (var inode in inodes)
         {
-            Assert(_isRuleOff || PeekBlock(inode.Number).Lock == LockMode.Write);
+            AssertInvariant(PeekBlock(inode.Number).Lock == LockMode.Write);
             _cache[inode.Number] = inode;
             _dirtyBlocks.Add(inode.Number);
         }
@@ -408,7 +407,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     private void StopUsingLock(int block)
     {
         if (!_locks.TryGetValue(block, out var heldLock)) return;
-        Assert(_isRuleOff || heldLock.UseCount > 0);
+        AssertInvariant(heldLock.UseCount > 0);
         heldLock.UseCount--;
     }
 
@@ -425,7 +424,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         if (_locks.GetValueOrDefault(revoke.Lock) != heldLock) return;
 
         // A lock is released only when no operation uses it, and its block is on the disk (§5).
-        Assert(_isRuleOff || (heldLock.UseCount == 0 && !_dirtyBlocks.Contains(revoke.Lock)));
+        AssertInvariant(heldLock.UseCount == 0 && !_dirtyBlocks.Contains(revoke.Lock));
 
         // A block without names is a file.
         if (_cache.GetValueOrDefault(revoke.Lock) is { Names: null } file)

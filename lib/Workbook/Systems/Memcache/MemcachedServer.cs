@@ -28,7 +28,6 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
     /// The keys with a remote marker: this region's database may lack their write (§5).
     /// </summary>
     private readonly HashSet<string> _markers = [];
-    private readonly bool _isAnyRuleOff = rules != MemcacheRules.All;
 
     /// <summary>The end of the hold-off for keys that have none of their own.</summary>
     private Instant _defaultHoldOffEnd;
@@ -39,6 +38,8 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
 
     /// <summary>When the lease on a key was given out; null when there is none.</summary>
     internal Instant? LeasedAt(string key) => _leases.TryGetValue(key, out var lease) ? lease.IssuedAt : null;
+
+    protected override bool AreAllRulesOn { get; } = rules == MemcacheRules.All;
 
     /// <summary>
     /// A crash loses the hold-offs, so a cold cache that reboots assumes one for every key.
@@ -102,7 +103,7 @@ public sealed class MemcachedServer(bool isCold, bool isGutter, MemcacheRules ru
         if (!isAllowed) return false;
 
         // A delete cancels the lease, so a fill with a lease has seen no delete (§3.2.1).
-        Assert(_isAnyRuleOff || fill.Token is null || _leases.ContainsKey(fill.Key));
+        AssertInvariant(fill.Token is null || _leases.ContainsKey(fill.Key));
         var expiresAt = isGutter && rules.ExpireInGutter ? Now + options.GutterFor : Never;
         _items[fill.Key] = (fill.Row, expiresAt);
         _leases.Remove(fill.Key);

@@ -13,20 +13,17 @@ internal sealed record AcceptorState(long Promised, Proposal? Accepted);
 public sealed class PaxosAcceptor : Process
 {
     private readonly PaxosRules _rules;
-    private readonly bool _isRuleOff;
     private Journal<AcceptorState> _journal = null!;
 
-    internal PaxosAcceptor(PaxosRules rules)
-    {
-        _rules = rules;
-        _isRuleOff = rules != PaxosRules.All;
-    }
+    internal PaxosAcceptor(PaxosRules rules) => _rules = rules;
 
     /// <summary>It accepts no proposal with a lower number. It is 0 at first.</summary>
     public long Promised { get; private set; }
 
     /// <summary>The proposal that it accepted last; null if it has accepted none.</summary>
     public Proposal? Accepted { get; private set; }
+
+    protected override bool AreAllRulesOn => _rules == PaxosRules.All;
 
     /// <summary><c>a1: promised 2, accepted 1: Alice</c></summary>
     public override string ToString()
@@ -65,7 +62,7 @@ public sealed class PaxosAcceptor : Process
     private Message OnAccept(Proposal proposal)
     {
         if (_rules.KeepPromise && proposal.Number < Promised) return new Refused(proposal.Number, Promised);
-        Assert(_isRuleOff || Accepted is null || Accepted.Number < proposal.Number || Accepted == proposal);
+        AssertInvariant(Accepted is null || Accepted.Number < proposal.Number || Accepted == proposal);
 
         // The Prepare may have been lost. Promise now, so that no lower proposal replaces this one.
         if (_rules.RaisePromiseOnAccept) Promised = Math.Max(Promised, proposal.Number);

@@ -21,7 +21,6 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     private readonly SortedDictionary<long, Slot> _log = [];
     private readonly SortedDictionary<string, string> _store = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Answer> _lastAnswerByClient = new(StringComparer.Ordinal);
-    private readonly bool _isAnyRuleOff = rules != PbftRules.All;
 
     /// <summary>The view that it is in, or that it wants to enter.</summary>
     public long View { get; private set; }
@@ -44,6 +43,8 @@ public partial class PbftReplica(PbftGroup group, SigningKey key, PbftRules rule
     internal IReadOnlyDictionary<long, Slot> Log => _log;
 
     private int Quorum => _proofs.Quorum;
+
+    protected override bool AreAllRulesOn { get; } = rules == PbftRules.All;
 
     /// <summary>
     /// Reads the log, because a replica that forgot its votes could vote twice, like a liar. The

@@ -14,9 +14,6 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
 {
     private const string StateFile = "state";
 
-    /// <summary>Whether any rule is off. The assertions hold only with all rules on.</summary>
-    private readonly bool _isRuleOff = rules != RpcRules.All;
-
     // This is only in memory. A crash ends all handlers, so a resent call must start again.
     private readonly Dictionary<(string Client, long Xid), Caller> _pendingCalls = [];
     private DurableState _state = new();
@@ -37,6 +34,8 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         from client in _state.Clients
         from xid in client.Value.Replies.Keys
         select (client.Key, xid);
+
+    protected override bool AreAllRulesOn { get; } = rules == RpcRules.All;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -64,7 +63,7 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         session.ForgetReplies(request.SeenUpTo);
 
         // A late request carries an old SeenUpTo. It must not make forgotten calls look new.
-        Assert(_isRuleOff || session.ForgottenUpTo >= forgottenBefore);
+        AssertInvariant(session.ForgottenUpTo >= forgottenBefore);
         if (rules.IgnoreForgotten && xid <= session.ForgottenUpTo)
         {
             Note(new OldCallIgnored());
@@ -92,8 +91,9 @@ public sealed class RpcServer(RpcRules rules, Delay handling) : Process
         await Sleep(handling.Draw(Random));
 
         // At most once: the call is still marked as running, and no other handler has answered it.
-        Assert(_isRuleOff || _pendingCalls.ContainsKey((call.ClientId, call.Sequence)));
-        Assert(_isRuleOff || !SessionOf(call).Replies.ContainsKey(call.Sequence));
+        var session = _state.Clients.GetValueOrDefault(call.ClientId);
+        AssertInvariant(_pendingCalls.ContainsKey((call.ClientId, call.Sequence)));
+        AssertInvariant(session is null || !session.Replies.ContainsKey(call.Sequence));
 
         var (value, reply) = call.Apply(_state.Data.GetValueOrDefault(call.Key));
         _state.Data[call.Key] = value;

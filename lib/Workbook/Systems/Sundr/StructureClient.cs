@@ -105,11 +105,11 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
         var tables = await UpdateTables(certificate, versions);
         var prediction = SundrState.PredictStructure(versions.Latest, versions.Pending, certificate);
         var structure = prediction with { Tables = tables };
-        if (Config.HasAllRules && _lastStructure is not null)
+        if (_lastStructure is not null)
         {
             // §3.3.2: a user's own vectors only grow, even if the server lies.
-            Assert(_lastStructure.Vector.IsWithin(structure.Vector));
-            Assert(structure.Vector[Self.Name] > _lastStructure.Vector[Self.Name]);
+            AssertInvariant(_lastStructure.Vector.IsWithin(structure.Vector));
+            AssertInvariant(structure.Vector[Self.Name] > _lastStructure.Vector[Self.Name]);
         }
 
         _lastStructure = Config.Keys.Sign(structure);

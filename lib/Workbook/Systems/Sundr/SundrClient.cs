@@ -29,9 +29,6 @@ internal sealed record SundrConfig(
     /// <summary>The timeout after which a client retries a request.</summary>
     public static readonly TimeSpan RetryTimeout = 1.Seconds();
 
-    /// <summary>Whether every rule is on. Otherwise the clients assert nothing.</summary>
-    public bool HasAllRules => Rules == SundrRules.All;
-
     /// <summary>The complaint if the user may not change this owner's files, or null.</summary>
     public string? FindPermissionError(string user, string owner)
     {
@@ -67,6 +64,8 @@ public abstract partial class SundrClient : ScriptedProcess<SundrClient>
 
     /// <summary>The number of the client's last operation.</summary>
     private protected int OperationNumber { get; set; }
+
+    protected override bool AreAllRulesOn => Config.Rules == SundrRules.All;
 
     /// <inheritdoc/>
     protected override void Start()

@@ -80,6 +80,8 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
         PastStates.Add(state);
     }
 
+    protected override bool AreAllRulesOn { get; } = rules == SundrRules.All;
+
     /// <inheritdoc/>
     protected override void Start()
     {
@@ -161,7 +163,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
     /// <summary>In the designs with a lock, only its holder gets an answer (§3.1, §3.3).</summary>
     private void AssertHoldsLock(string user)
     {
-        if (rules == SundrRules.All && design != SundrDesign.Concurrent) Assert(LockHolderFor(user) == user);
+        if (design != SundrDesign.Concurrent) AssertInvariant(LockHolderFor(user) == user);
     }
 
     private void FinishOperation(string user, int number)

@@ -73,7 +73,7 @@ public sealed partial class Hypervisor
         {
             if (guest.Executed < entry.At) return Math.Min(entry.At, guest.Executed + MaxInstructionsPerSlice);
             var isInLockStep = guest.Executed == entry.At && guest.CanTake(entry);
-            Assert(_isRuleOff || isInLockStep);
+            AssertInvariant(isInLockStep);
             if (!isInLockStep)
             {
                 // The guest has diverged from the primary's, and continues as well as it can.

@@ -135,7 +135,7 @@ public sealed partial class Hypervisor
         if (Role != FtRole.Primary) return;
 
         // The backup replays the event at exactly this instruction (§2.1).
-        Assert(_isRuleOff || entry.At == Guest!.Executed);
+        AssertInvariant(entry.At == Guest!.Executed);
         if (_unackedEntries.Count == 0) _lastProgressAt = Now;
         _unackedEntries.Add(entry);
         Send(_peer, new LogEntries(PairNumber, LastLogged, [entry]));
@@ -174,7 +174,7 @@ public sealed partial class Hypervisor
 
         void Release()
         {
-            Assert(_isRuleOff || lastCause <= _lastAcked || Role == FtRole.Live);
+            AssertInvariant(lastCause <= _lastAcked || Role == FtRole.Live);
             output();
         }
     }
@@ -235,7 +235,7 @@ public sealed partial class Hypervisor
     private void CloneTo(NodeId spare, int offer)
     {
         // The clone replaces all history, so the new pair starts with an empty log.
-        Assert(_isRuleOff || (LastLogged == 0 && HeldOutputs == 0));
+        AssertInvariant(LastLogged == 0 && HeldOutputs == 0);
         JoinPair(FtRole.Primary, PairNumber + 1, spare, Guest!);
         _lastProgressAt = Now;
         _unackedClone = new Clone(PairNumber, offer, Guest!.Copy());

@@ -38,8 +38,6 @@ public sealed partial class Hypervisor(
     FtRules rules,
     FtOptions options) : Process
 {
-    private readonly bool _isRuleOff = rules != FtRules.All;
-
     // Bounce buffers (§3.4): input waits here until the guest takes its interrupt.
     private readonly Queue<IReadOnlyList<int>> _packets = [];
     private IReadOnlyList<int>? _diskResult;
@@ -78,6 +76,8 @@ public sealed partial class Hypervisor(
 
     private bool IsReplaying => Role == FtRole.Backup && rules.ReplayAtInstruction;
 
+    protected override bool AreAllRulesOn { get; } = rules == FtRules.All;
+
     /// <inheritdoc/>
     protected override void Start()
     {
@@ -107,7 +107,7 @@ public sealed partial class Hypervisor(
     private void JoinPair(FtRole role, int pair, NodeId peer, Cpu guest)
     {
         // Each pair has its own flag on the disk, so a pair's number is never used again.
-        Assert(_isRuleOff || pair > PairNumber);
+        AssertInvariant(pair > PairNumber);
         Role = role;
         PairNumber = pair;
         _peer = peer;
@@ -253,10 +253,10 @@ public sealed partial class Hypervisor(
 
     private void GoLive()
     {
-        Assert(_isRuleOff || Role is FtRole.Primary or FtRole.Backup);
+        AssertInvariant(Role is FtRole.Primary or FtRole.Backup);
         if (Role == FtRole.Backup)
         {
-            Assert(_isRuleOff || HasReplayedAllInput);
+            AssertInvariant(HasReplayedAllInput);
             foreach (var client in clients) Send(client, new Advertise());
             if (Guest!.Busy is { } operation && rules.ReissueDisk) StartDiskOperation(operation);
         }

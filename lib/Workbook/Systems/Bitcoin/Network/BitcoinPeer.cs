@@ -27,9 +27,6 @@ public partial class BitcoinPeer : Process
     private const string PaymentsFile = "payments";
 
     private readonly PeerSettings _settings;
-
-    /// <summary>Assertions run only if this is true, since a missing rule may break them.</summary>
-    private readonly bool _hasAllRules;
     private readonly List<NodeId> _neighbors;
     private readonly HashSet<Hash256> _announcedBlocks = [];
     private readonly HashSet<Hash256> _refusedTxids = [];
@@ -40,7 +37,6 @@ public partial class BitcoinPeer : Process
     internal BitcoinPeer(PeerSettings settings)
     {
         _settings = settings;
-        _hasAllRules = settings.Rules == BitcoinRules.All;
         _neighbors = [.. settings.Neighbors];
         _hashRate = settings.HashRate;
         Chain = new BlockChain(settings.Chain, settings.Rules, settings.ScriptCache);
@@ -85,6 +81,8 @@ public partial class BitcoinPeer : Process
 
     /// <summary>Ends the connection to another peer.</summary>
     internal void Disconnect(NodeId other) => _neighbors.Remove(other);
+
+    protected override bool AreAllRulesOn => _settings.Rules == BitcoinRules.All;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -155,7 +153,7 @@ public partial class BitcoinPeer : Process
         var oldTip = Chain.Tip;
         var oldTarget = Chain.Tree.GetNextTarget(Chain.Tip);
         var change = Chain.Add(block, UnixTime);
-        if (_hasAllRules) AssertChain(change, oldTip);
+        AssertChain(change, oldTip);
 
         // A valid header may arrive with a forged body. Then the peer keeps waiting for the real
         // block.
@@ -190,12 +188,12 @@ public partial class BitcoinPeer : Process
     private void AssertChain(ChainChange change, KnownBlock oldTip)
     {
         // §5: a peer follows the valid branch with the most work, and does not switch on a tie.
-        Assert(Chain.Tip == Chain.Tree.BestTip && Chain.Tip.IsValid);
-        Assert(Chain.Tip == oldTip || Chain.Tip.ChainWork > oldTip.ChainWork);
-        Assert(Chain.Tip == oldTip || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganized);
+        AssertInvariant(Chain.Tip == Chain.Tree.BestTip && Chain.Tip.IsValid);
+        AssertInvariant(Chain.Tip == oldTip || Chain.Tip.ChainWork > oldTip.ChainWork);
+        AssertInvariant(Chain.Tip == oldTip || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganized);
 
         // §6: only subsidies create money.
-        Assert(Chain.Unspent.TotalAmount <= Chain.Height * Chain.Rules.Subsidy);
+        AssertInvariant(Chain.Unspent.TotalAmount <= Chain.Height * Chain.Rules.Subsidy);
     }
 
     private void OnChainChanged(ChainChange change, KnownBlock oldTip)
@@ -221,7 +219,7 @@ public partial class BitcoinPeer : Process
 
         foreach (var transaction in change.Connected.SelectMany(block => block.Block!.Transactions))
         {
-            if (_hasAllRules) Assert(Pool.Find(transaction.Txid) is null);
+            AssertInvariant(Pool.Find(transaction.Txid) is null);
             Wallet.TrackPayment(transaction);
         }
 

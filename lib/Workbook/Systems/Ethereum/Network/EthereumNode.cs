@@ -31,7 +31,6 @@ public sealed class EthereumNode : Process
     private const string TransactionsFile = "transactions";
 
     private readonly NodeSettings _settings;
-    private readonly bool _hasAllRules;
     private readonly List<Transaction> _pool = [];
 
     /// <summary>Blocks whose parents are missing, by their hashes. They may be siblings.</summary>
@@ -40,7 +39,6 @@ public sealed class EthereumNode : Process
     internal EthereumNode(NodeSettings settings)
     {
         _settings = settings;
-        _hasAllRules = settings.Rules == EthereumRules.All;
         Tree = new BlockTree(settings.GenesisState, settings.ChainId, settings.Rules);
     }
 
@@ -89,6 +87,8 @@ public sealed class EthereumNode : Process
 
     /// <summary>The chain that it follows.</summary>
     internal ulong ChainId => _settings.ChainId;
+
+    protected override bool AreAllRulesOn => _settings.Rules == EthereumRules.All;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -154,7 +154,7 @@ public sealed class EthereumNode : Process
             AcceptBlock(block, from: null);
 
             // Execution is deterministic, so a miner's own block passes the miner's own checks.
-            if (_hasAllRules) Assert(Tree.Head.Block == block);
+            AssertInvariant(Tree.Head.Block == block);
         }
         catch (EndlessProgramException)
         {
@@ -253,12 +253,8 @@ public sealed class EthereumNode : Process
         if (Tree.Head == oldHead) return;
 
         var computedRoot = State.Root;
-        if (_hasAllRules)
-        {
-            Assert(Tree.Head.Number > oldHead.Number);
-            Assert(computedRoot == Tree.Head.Block.Header.StateRoot);
-        }
-
+        AssertInvariant(Tree.Head.Number > oldHead.Number);
+        AssertInvariant(computedRoot == Tree.Head.Block.Header.StateRoot);
         RecordEvent($"block {Tree.Head.Number}: {AbbreviateHash(computedRoot)}");
 
         var abandonedBlocks = oldHead.Chain.TakeWhile(block => !Tree.Head.HasInChain(block)).ToList();
@@ -268,7 +264,7 @@ public sealed class EthereumNode : Process
         foreach (var transaction in newBlocks.SelectMany(block => block.Block.Transactions))
         {
             // Even a failed transaction uses up its nonce, so nobody can replay it.
-            if (_hasAllRules) Assert(State.NonceOf(transaction.RecoverSender()!.Value) > transaction.Nonce);
+            AssertInvariant(State.NonceOf(transaction.RecoverSender()!.Value) > transaction.Nonce);
             var index = _pool.FindIndex(entry => entry.Hash == transaction.Hash);
             if (index >= 0) _pool.RemoveAt(index);
         }

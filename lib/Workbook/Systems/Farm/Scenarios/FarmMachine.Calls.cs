@@ -27,7 +27,7 @@ public sealed partial class FarmMachine
             var attempts = new TransactionAttempts(History, Self);
             var isCommitted = await RunTransaction(transaction =>
             {
-                transaction.RecordsReplacedVersions = _isRuleOff;
+                transaction.RecordsReplacedVersions = !AreAllRulesOn;
                 return attempts.RunCode(transaction.Name, transaction.Calls, () => code(transaction));
             });
             attempts.End(isCommitted);

@@ -40,9 +40,6 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
 
     private readonly GlobalFiles _files = settings.Files;
     private readonly HashSet<int> _finishedMaps = [];
-
-    /// <summary>Whether any rule is off. The assertions hold only with all rules on.</summary>
-    private readonly bool _isRuleOff = settings.Rules != MapReduceRules.All;
     private JobDescription _description = null!;
 
     /// <summary>Seeds the hash that picks a key's reducer. All workers should use 0.</summary>
@@ -59,6 +56,8 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
     /// <summary>The segments that a map task has left on the disk, one per reduce task.</summary>
     internal IEnumerable<byte[]> ReadSegments(int map) =>
         Enumerable.Range(0, _description.Reducers).Select(reduce => ReadSegment(map, reduce) ?? []);
+
+    protected override bool AreAllRulesOn { get; } = settings.Rules == MapReduceRules.All;
 
     protected override Task PrepareJob(JobDescription job)
     {
@@ -89,7 +88,7 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
         if (segments is null) return;
 
         // A missing or duplicate segment would silently change the result.
-        Assert(_isRuleOff || segments.Count == _description.Splits.Count);
+        AssertInvariant(segments.Count == _description.Splits.Count);
         Send(Coordinator, new ReduceHasInput(order.Reduce, order.Attempt, Session));
 
         await Work(settings.Costs.Reduce * settings.Slowness);

@@ -44,7 +44,6 @@ public sealed record CoordinatorSettings(JobDescription Description)
 public sealed class MapReduceCoordinator : Process
 {
     private readonly CoordinatorSettings _settings;
-    private readonly bool _isRuleOff; // The assertions hold only with all rules on.
     private readonly TaskBoard _maps;
     private readonly TaskBoard _reduces;
     private readonly FinishedMaps _outputs = new();
@@ -65,7 +64,6 @@ public sealed class MapReduceCoordinator : Process
     public MapReduceCoordinator(CoordinatorSettings settings)
     {
         _settings = settings;
-        _isRuleOff = settings.Rules != MapReduceRules.All;
         var replicas = settings.Rules.Locality ? settings.ReplicasBySplit : [];
         _maps = new TaskBoard(TaskKind.Map, settings.Description.Splits.Count, replicas);
         _acceptedAttemptByMap = new TaskAttempt?[settings.Description.Splits.Count];
@@ -91,6 +89,8 @@ public sealed class MapReduceCoordinator : Process
     public int ReducesDone => _reduces.Completed;
 
     private MapReduceRules Rules => _settings.Rules;
+
+    protected override bool AreAllRulesOn => Rules == MapReduceRules.All;
 
     /// <summary><c>2 of 3 maps and 0 of 2 reduces are done</c></summary>
     public override string ToString() =>
@@ -182,7 +182,7 @@ public sealed class MapReduceCoordinator : Process
         if (isFirst)
         {
             // Reducers need exactly one output of each map task (§3.3).
-            Assert(_isRuleOff || _acceptedAttemptByMap[report.Map] is null);
+            AssertInvariant(_acceptedAttemptByMap[report.Map] is null);
             _acceptedAttemptByMap[report.Map] = attempt;
             _maps.Complete(report.Map);
         }
@@ -241,7 +241,7 @@ public sealed class MapReduceCoordinator : Process
 
     private void EndJob()
     {
-        Assert(_isRuleOff || !Ended.IsCompleted);
+        AssertInvariant(!Ended.IsCompleted);
         RecordEvent(new JobEnded(Failure));
         _ended.SetResult();
         foreach (var slot in _waitingForMap.Concat(_waitingForReduce)) slot.From.Reply(new JobIsDone());
@@ -250,7 +250,7 @@ public sealed class MapReduceCoordinator : Process
     private void EndAttempt(TaskAttempt attempt, AttemptOutcome outcome)
     {
         // A presumed-dead worker may still report, but a report is final.
-        Assert(_isRuleOff || !attempt.IsReported);
+        AssertInvariant(!attempt.IsReported);
         attempt.Outcome = outcome;
         attempt.End = Now;
         BoardOf(attempt.Kind).RemoveAttempt(attempt);
@@ -311,8 +311,8 @@ public sealed class MapReduceCoordinator : Process
 
     private void StartAttempt(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
     {
-        Assert(_isRuleOff || !BoardOf(kind).IsCompleted(task));
-        Assert(_isRuleOff || slot.Worker.LastAttempts[(int)kind]?.Outcome != AttemptOutcome.Running);
+        AssertInvariant(!BoardOf(kind).IsCompleted(task));
+        AssertInvariant(slot.Worker.LastAttempts[(int)kind]?.Outcome != AttemptOutcome.Running);
 
         var isBackup = BoardOf(kind).RunningAttempts[task].Count > 0;
         var attempt = new TaskAttempt(_attempts.Count, kind, task, slot.Worker.Node, slot.Worker.Session, Now)
@@ -403,7 +403,7 @@ public sealed class MapReduceCoordinator : Process
             var attempt = _acceptedAttemptByMap[map];
             if (attempt is null || IsWorkerAlive(attempt)) continue;
 
-            Assert(_isRuleOff || _maps.IsCompleted(map));
+            AssertInvariant(_maps.IsCompleted(map));
             attempt.Outcome = AttemptOutcome.OutputLost;
             if (!Rules.RerunCompletedMaps) continue;
             _acceptedAttemptByMap[map] = null;

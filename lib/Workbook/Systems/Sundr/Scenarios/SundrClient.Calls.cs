@@ -57,7 +57,7 @@ public abstract partial class SundrClient
 
     private async Task<string?> RunAndRecord(string fullPath, string? text)
     {
-        if (Config.HasAllRules) Assert(!IsBusy);
+        AssertInvariant(!IsBusy);
         IsBusy = true;
         var call = History.Invoke(Self.Name, text is null ? "read" : "write", fullPath, text);
         try
