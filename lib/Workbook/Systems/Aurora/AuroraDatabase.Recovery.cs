@@ -147,14 +147,13 @@ public sealed partial class AuroraDatabase
             while (Epoch == epoch && !confirmedNodes.Contains(node))
             {
                 var isAcknowledged = await TrySendToNode(node, write, options.RetryAfter, attempts);
-                if (isAcknowledged && (!rules.RepairBeforeServing || HasWholeLog(node, write.Group)))
-                    confirmedNodes.Add(node);
-                else
-                    await Sleep(options.HeartbeatInterval);
+                if (isAcknowledged && IsRepaired(node, write.Group)) confirmedNodes.Add(node);
+                else await Sleep(options.HeartbeatInterval);
             }
         }
 
-        bool HasWholeLog(NodeId node, int group) => _marks.CompleteAt(node, group) >= DurablePoint.Tails[group];
+        bool IsRepaired(NodeId node, int group) =>
+            !rules.RepairBeforeServing || _marks.CompleteAt(node, group) >= DurablePoint.Tails[group];
     }
 
     private void NoteRecovery(List<LogState> states, ReadPoint end, List<LogRecord> records)

@@ -194,9 +194,7 @@ public sealed partial class AuroraDatabase(
         {
             if (_cache.Count <= options.CachedPages) return;
             var hasUncommittedChange = IsWriter && _cache[number].Lsn > DurablePoint.Lsn;
-            if (hasUncommittedChange && rules.EvictOnlyDurablePages) continue;
-
-            if (hasUncommittedChange) Note(new EvictedEarly(number));
+            if (hasUncommittedChange && Obeys(rules.EvictOnlyDurablePages, orNote: new EvictedEarly(number))) continue;
             _cache.Remove(number);
             _lruOrder.Remove(number);
         }

@@ -59,8 +59,8 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         switch (message)
         {
             case WriteRecords write:
-                if (write.Epoch < Epoch && rules.RefuseOldEpoch) break;
-                if (write.Epoch < Epoch) Note(new AcceptedOldEpoch(write.Epoch, Epoch));
+                var isOld = write.Epoch < Epoch;
+                if (isOld && Obeys(rules.RefuseOldEpoch, orNote: new AcceptedOldEpoch(write.Epoch, Epoch))) break;
                 PersistChanges(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
                 AssertInvariant(write.Epoch == Epoch);

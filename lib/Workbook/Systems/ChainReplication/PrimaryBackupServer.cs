@@ -143,7 +143,8 @@ public sealed class PrimaryBackupServer(
     /// </summary>
     protected override void AnswerWaitingQueries()
     {
-        if (!IsPrimary || (rules.PrimaryLease && !HasLease)) return;
+        if (!IsPrimary) return;
+        if (rules.PrimaryLease && !HasLease) return;
         foreach (var (query, client) in _waitingQueries)
         {
             if (IsCommitted(query.Key)) Reply(client, query.Apply(_objects.GetValueOrDefault(query.Key)).Reply);

@@ -54,8 +54,8 @@ public sealed partial class FarmMachine
         while (true)
         {
             var current = await ReadFromPrimary(key);
-            if (current.LockedBy is { } writer && !_rules.RereadLocked) Note($"ignores {writer}'s lock on {key}");
-            if (current.LockedBy is null || !_rules.RereadLocked) return current;
+            if (current.LockedBy is not { } writer) return current;
+            if (!Obeys(_rules.RereadLocked, orNote: $"ignores {writer}'s lock on {key}")) return current;
             await Sleep(ChooseRetryInterval(Random.Next(1.Microseconds(), 5.Microseconds()), startedAt));
         }
     }
@@ -110,8 +110,8 @@ public sealed partial class FarmMachine
         int[] regions = [.. changes.Select(change => configuration.RegionOf(change.Key)).Distinct()];
         NodeId[] primaries = [.. regions.Select(region => configuration.Regions[region][0]).Distinct()];
 
-        if (!_rules.ValidateAfterLocking) Note(new ValidatedBeforeLocking(name));
-        var earlyValidation = _rules.ValidateAfterLocking ? null : Validate(transaction);
+        var locksFirst = Obeys(_rules.ValidateAfterLocking, orNote: new ValidatedBeforeLocking(name));
+        var earlyValidation = locksFirst ? null : Validate(transaction);
         var locks = Task.WhenAll(primaries.Select(LockChangesAt));
         if (await Task.WhenAny(locks, recovery) == recovery) return await recovery;
 
@@ -148,9 +148,8 @@ public sealed partial class FarmMachine
         var primaryAcks = primaries
             .Select(primary => AppendRecord(primary, new CommitPrimary(name, configuration.Number)))
             .ToList();
-        if (!_rules.AwaitCommitPrimary) Note($"does not wait for a primary to acknowledge {name}");
-        if (_rules.AwaitCommitPrimary && await Task.WhenAny([.. primaryAcks, recovery]) == recovery)
-            return await recovery;
+        var mustWait = Obeys(_rules.AwaitCommitPrimary, orNote: $"does not wait for a primary to acknowledge {name}");
+        if (mustWait && await Task.WhenAny([.. primaryAcks, recovery]) == recovery) return await recovery;
 
         Spawn(async () =>
         {
@@ -221,10 +220,9 @@ public sealed partial class FarmMachine
         var results = await Task.WhenAll(readOnlyObjects.Select(async read =>
         {
             var current = await ReadFromPrimary(read.Key);
-            if (current.LockedBy is { } rival && !_rules.ValidateSeesLocks)
-                Note($"validates {read.Key} despite {rival}'s lock");
-            return current.Version == read.Value.Version
-                && (current.LockedBy is null || !_rules.ValidateSeesLocks);
+            var isLocked = current.LockedBy is { } rival
+                && Obeys(_rules.ValidateSeesLocks, orNote: $"validates {read.Key} despite {rival}'s lock");
+            return current.Version == read.Value.Version && !isLocked;
         }));
         return results.All(isUnchanged => isUnchanged);
     }

@@ -200,12 +200,8 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
                     Regions = state.Regions,
                     IsTruncated = true,
                 });
-                if (!_rules.RememberTruncated)
-                {
+                if (!Obeys(_rules.RememberTruncated, orNote: $"forgets that {state.Transaction} committed"))
                     _memory.Transactions.Remove(state.Transaction);
-                    Note($"forgets that {state.Transaction} committed");
-                }
-
                 break;
         }
     }
@@ -255,10 +251,10 @@ public sealed partial class FarmMachine : ScriptedProcess<FarmMachine>
         {
             var current = _memory.Objects[change.Key];
             var newVersion = change.Version + 1;
-            if (newVersion < current.Version && !_rules.ApplyNewerOnly)
-                Note($"overwrites {current.Writer}'s {change.Key} with an older version");
-            if (newVersion > current.Version || !_rules.ApplyNewerOnly)
-                _memory.Objects[change.Key] = new(newVersion, LockedBy: null, change.Value, state.Transaction);
+            if (_rules.ApplyNewerOnly && newVersion <= current.Version) continue;
+
+            if (newVersion < current.Version) Note($"overwrites {current.Writer}'s {change.Key} with an older version");
+            _memory.Objects[change.Key] = new(newVersion, LockedBy: null, change.Value, state.Transaction);
         }
     }
 

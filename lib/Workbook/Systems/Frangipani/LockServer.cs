@@ -258,11 +258,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     private async Task RecoverWorkstation(int lease, NodeId owner)
     {
         Note(new AssumedDead(owner));
-        if (!rules.ReplayBeforeRelease)
-        {
-            Note(new LocksFreedEarly(owner));
-            FreeLocks(lease);
-        }
+        if (!Obeys(rules.ReplayBeforeRelease, orNote: new LocksFreedEarly(owner))) FreeLocks(lease);
 
         while (!await TryReplayLog(lease)) await Sleep(options.RetryAfter);
         FreeLocks(lease);

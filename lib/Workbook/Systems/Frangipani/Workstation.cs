@@ -427,13 +427,11 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         AssertInvariant(heldLock.UseCount == 0 && !_dirtyBlocks.Contains(revoke.Lock));
 
         // A block without names is a file.
-        if (_cache.GetValueOrDefault(revoke.Lock) is { Names: null } file)
-        {
-            if (_dirtyBlocks.Contains(file.Number)) Note(new ReleasedUnsaved(file.Text));
-            if (!rules.DropCacheOnRelease) Note(new CachedWithoutLock(file.Text));
-        }
+        var block = _cache.GetValueOrDefault(revoke.Lock);
+        if (block is { Names: null } && _dirtyBlocks.Contains(block.Number)) Note(new ReleasedUnsaved(block.Text));
 
         if (rules.DropCacheOnRelease) _cache.Remove(revoke.Lock);
+        else if (block is { Names: null }) Note(new CachedWithoutLock(block.Text));
         _locks.Remove(revoke.Lock);
     }
 
@@ -485,14 +483,13 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         {
             var timeLeft = _leaseEnds - Now;
             var isTooLate = timeLeft < options.LeaseMargin;
-            if (isTooLate && rules.StopWritingEarly)
+            if (isTooLate && Obeys(rules.StopWritingEarly, orNote: new LateWriteSent(timeLeft)))
             {
                 // A renewal may still extend the lease.
                 await Sleep(options.PollInterval * 100);
                 continue;
             }
 
-            if (isTooLate) Note(new LateWriteSent(timeLeft));
             var reply = await Call<Stored>(Petal, write, options.RetryAfter, attempts);
             if (reply is not null) return;
         }

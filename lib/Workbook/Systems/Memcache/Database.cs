@@ -104,12 +104,7 @@ public sealed class Database(
 
     private void InvalidateCaches(Delete delete)
     {
-        if (!rules.DeleteFromCommitLog)
-        {
-            Note(new LogDeletesSkipped(delete.Key));
-            return;
-        }
-
+        if (!Obeys(rules.DeleteFromCommitLog, orNote: new LogDeletesSkipped(delete.Key))) return;
         foreach (var cache in ChooseCachesToInvalidate()) Spawn(() => DeleteFrom(cache, delete));
     }
 

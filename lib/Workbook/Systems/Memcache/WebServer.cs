@@ -104,7 +104,7 @@ public sealed partial class WebServer : ScriptedProcess<WebServer>
                 default:
                     timeouts++;
                     var isCacheDead = timeouts == MaxTimeouts;
-                    if (isCacheDead && _rules.UseGutter && _backends.Gutter is { } gutter && cache != gutter)
+                    if (_rules.UseGutter && isCacheDead && _backends.Gutter is { } gutter && cache != gutter)
                     {
                         cache = gutter;
                         attempts = new AttemptGroup();

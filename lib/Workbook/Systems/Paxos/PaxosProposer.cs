@@ -133,12 +133,13 @@ public sealed class PaxosProposer : Process
     /// </summary>
     private string PickSafeValue()
     {
+        if (!_rules.AdoptAcceptedValue) return OwnValue!;
         var reports = _promises
             .Select(promise => promise.Accepted)
             .OfType<Proposal>()
             .OrderBy(proposal => proposal.Number);
         var adoptedReport = _rules.AdoptHighest ? reports.LastOrDefault() : reports.FirstOrDefault();
-        return _rules.AdoptAcceptedValue && adoptedReport is not null ? adoptedReport.Value : OwnValue!;
+        return adoptedReport?.Value ?? OwnValue!;
     }
 
     private void OnAccepted(Proposal proposal, NodeId acceptor)

@@ -32,8 +32,8 @@ internal sealed record SundrConfig(
     /// <summary>The complaint if the user may not change this owner's files, or null.</summary>
     public string? FindPermissionError(string user, string owner)
     {
-        var isMember = MembersByGroup.GetValueOrDefault(owner, []).Contains(user);
-        var canWrite = user == owner || !Rules.CheckGroupMembership || isMember;
+        if (!Rules.CheckGroupMembership) return null;
+        var canWrite = user == owner || MembersByGroup.GetValueOrDefault(owner, []).Contains(user);
         return canWrite ? null : $"{user} has changed a file of {owner} without being a member";
     }
 }

@@ -110,12 +110,7 @@ public sealed partial class Hypervisor
     private void TakeOver()
     {
         _isTakingOver = true;
-        if (!rules.ReplayWholeLog)
-        {
-            Note(new LogSkipped());
-            _log.Clear();
-        }
-
+        if (!Obeys(rules.ReplayWholeLog, orNote: new LogSkipped())) _log.Clear();
         if (!IsReplaying) GoLive();
     }
 }

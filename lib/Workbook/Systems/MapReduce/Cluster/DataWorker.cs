@@ -170,7 +170,7 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
     {
         var final = $"mr-out-{order.Reduce}";
         var file = Rules.AtomicRename ? $"{final}.{Self}.{Session}.{order.Attempt}" : final;
-        Note(new OutputBegun(order.Reduce, file, IsTemporary: Rules.AtomicRename));
+        Note(new OutputBegun(order.Reduce, file, IsTemporary: file != final));
         _files.Create(file);
 
         var chunkCount = settings.Costs.Chunks;

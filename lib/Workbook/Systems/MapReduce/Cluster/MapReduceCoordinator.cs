@@ -175,8 +175,9 @@ public sealed class MapReduceCoordinator : Process
 
         var isFirst = !_maps.IsCompleted(report.Map);
         EndAttempt(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
-        if (!isFirst) Note(new DuplicateReported(IsAccepted: !Rules.FirstCompletionOnly));
-        if (!isFirst && Rules.FirstCompletionOnly) return;
+        var isAccepted = isFirst || !Rules.FirstCompletionOnly;
+        if (!isFirst) Note(new DuplicateReported(isAccepted));
+        if (!isAccepted) return;
 
         _outputs.Add(new MapOutput(report.Map, from, report.Session));
         if (isFirst)
