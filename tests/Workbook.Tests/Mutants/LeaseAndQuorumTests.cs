@@ -27,10 +27,10 @@ public sealed class LeaseAndQuorumTests
     {
         var impatient = Mutant.Of(
             "Memcache/Database.cs",
-            "await CallWithRetry<Done>(cache, delete, options.RepeatAfter);",
+            "await CallWithRetry(cache, delete, options.RepeatAfter);",
             """
             var end = Now + 3.Seconds();
-            while (Now < end && await Call<Done>(cache, delete, options.RepeatAfter) is null) { }
+            while (Now < end && await Call(cache, delete, options.RepeatAfter) is null) { }
             """);
 
         Assert.True(impatient.Judge().Kind is Judgment.Unsafe or Judgment.Stuck);

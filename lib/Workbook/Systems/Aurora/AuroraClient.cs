@@ -20,7 +20,7 @@ public sealed class AuroraClient(NodeId control, NodeId firstWriter, AuroraOptio
         var reply = await Ask(_writer, request, atMost);
         if (reply is not null) return reply;
 
-        var writer = await Call<GetWriterReply>(control, new GetWriter(), atMost);
+        var writer = await Call(control, new GetWriter(), atMost);
         if (writer is not null) _writer = writer.Node;
         return null;
     }

@@ -32,7 +32,7 @@ public sealed partial class AuroraDatabase
                 var attempts = new AttemptGroup();
                 while (Epoch == epoch && states.Count < ReadQuorum)
                 {
-                    var state = await Call<LogState>(node, new ReadLogState(epoch), options.FailureTimeout, attempts);
+                    var state = await Call(node, new ReadLogState(epoch), options.FailureTimeout, attempts);
                     if (state is null) continue;
                     states.Add(state);
                     return;

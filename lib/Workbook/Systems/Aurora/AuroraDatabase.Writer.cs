@@ -178,7 +178,7 @@ public sealed partial class AuroraDatabase
         NodeId node, WriteRecords write, TimeSpan timeout, AttemptGroup? attempts = null)
     {
         var marks = _marks;
-        var reply = await Call<WriteRecordsReply>(node, write, timeout, attempts);
+        var reply = await Call(node, write, timeout, attempts);
 
         // The marks are replaced when this database changes its role, which makes the reply stale.
         if (reply is null || marks != _marks) return false;

@@ -88,7 +88,7 @@ public sealed partial class AuroraDatabase(
             // A database that hears nothing must not look alive, so it only asks, as a client does.
             var mayBeDeaf = Now - _controlHeardAt > 4 * options.FailureTimeout;
             var request = new GetWriter(mayBeDeaf ? null : Incarnation);
-            var writer = await Call<GetWriterReply>(control, request, options.FailureTimeout);
+            var writer = await Call(control, request, options.FailureTimeout);
             if (writer is not null) _controlHeardAt = Now;
             if (writer is null || mayBeDeaf || writer.Epoch < Epoch) return;
 
@@ -168,8 +168,7 @@ public sealed partial class AuroraDatabase(
         for (var attempt = 0; attempt < maxAttempts && _cacheGeneration == generation; attempt++)
         {
             var node = storage[(firstIndex + attempt) % storage.Count];
-            var reply = await Call<ReadPageReply>(
-                node, new ReadPage(number, point), options.HeartbeatInterval, attempts);
+            var reply = await Call(node, new ReadPage(number, point), options.HeartbeatInterval, attempts);
             if (_cacheGeneration == generation && reply?.Page is { } page) return page;
         }
 

@@ -16,7 +16,7 @@ public sealed record Transfer(int Amount) : Message;
 /// <param name="MinReadPoint">Nobody reads older versions any more (the paper's PGMRPL).</param>
 public sealed record WriteRecords(
     int Epoch, int Group, IReadOnlyList<LogRecord> Records, IReadOnlyList<LsnRange> Annulled, ReadPoint MinReadPoint)
-    : Message
+    : Message, IRequest<WriteRecordsReply>
 {
     private const int HeaderBytes = 32;
     private const int RecordBytes = 40;
@@ -38,7 +38,7 @@ public sealed record WriteRecordsReply(long Complete) : Message;
 public sealed record ReadPoint(long Lsn, IReadOnlyList<long> Tails);
 
 /// <summary>A database asks one storage node for a page, as it was at that point.</summary>
-public sealed record ReadPage(int Page, ReadPoint Point) : Message;
+public sealed record ReadPage(int Page, ReadPoint Point) : Message, IRequest<ReadPageReply>;
 
 /// <summary>The page, or null if this copy does not have that version.</summary>
 public sealed record ReadPageReply(Page? Page) : Message
@@ -74,7 +74,7 @@ public sealed record GossipReply(int Group, IReadOnlyList<LogRecord> Records, IR
 /// <summary>
 /// A new writer asks for a node's log. From then on, the node ignores older writers.
 /// </summary>
-public sealed record ReadLogState(int Epoch) : Message;
+public sealed record ReadLogState(int Epoch) : Message, IRequest<LogState>;
 
 /// <summary>A storage node's copies of both groups.</summary>
 /// <param name="Copies">One for each protection group.</param>
@@ -93,7 +93,7 @@ public sealed record CopyState(long Folded, long Tail, IReadOnlyList<LogRecord> 
 /// <param name="Incarnation">
 /// The sender's boot count, because a rebooted database has lost its memory. Null for a client.
 /// </param>
-public sealed record GetWriter(long? Incarnation = null) : Message;
+public sealed record GetWriter(long? Incarnation = null) : Message, IRequest<GetWriterReply>;
 
 /// <summary>The control plane's answer.</summary>
 /// <param name="Epoch">The writer's epoch. Each new writer gets a higher one.</param>
@@ -104,7 +104,7 @@ public sealed record GetWriterReply(int Epoch, NodeId Node, long Incarnation) : 
 /// <summary>
 /// Asks a replica for the values of some keys, all as of one moment. The read is slow on purpose.
 /// </summary>
-public sealed record ReplicaRead(IReadOnlyList<string> Keys) : Message;
+public sealed record ReplicaRead(IReadOnlyList<string> Keys) : Message, IRequest<ReplicaReadReply>;
 
 /// <summary>The values that a replica has read, and their point in the log.</summary>
 public sealed record ReplicaReadReply(long At, IReadOnlyDictionary<string, string?> Values) : Message;

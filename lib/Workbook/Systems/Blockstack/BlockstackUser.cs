@@ -111,7 +111,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
         while (true)
         {
             var push = new PushZoneFile(ZoneFile.ToString());
-            var reply = await CallWithRetry<PushReply>(_settings.Atlas[^1], push, RetryTimeout);
+            var reply = await CallWithRetry(_settings.Atlas[^1], push, RetryTimeout);
             if (reply.IsKept) return true;
             await Sleep(RetryTimeout);
         }
@@ -120,7 +120,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     /// <summary>Sends a file to an Atlas peer, and returns whether the peer kept it.</summary>
     internal async Task<bool> SendZoneFile(string text)
     {
-        var reply = await CallWithRetry<PushReply>(_settings.Atlas[0], new PushZoneFile(text), RetryTimeout);
+        var reply = await CallWithRetry(_settings.Atlas[0], new PushZoneFile(text), RetryTimeout);
         return reply.IsKept;
     }
 
@@ -138,7 +138,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
         WrittenVersions[$"{locker} {file}"] = version;
 
         var put = new PutFile(locker, file, SignedFile.Sign(key, locker, file, text, version));
-        var reply = await CallWithRetry<PutFileReply>(Account.Hub, put, RetryTimeout);
+        var reply = await CallWithRetry(Account.Hub, put, RetryTimeout);
         return reply.IsKept;
     }
 
@@ -154,7 +154,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     {
         var rules = _settings.Rules;
         var path = new List<VisitStep>();
-        var lookup = await CallWithRetry<LookupReply>(_settings.Server, new Lookup(name), RetryTimeout);
+        var lookup = await CallWithRetry(_settings.Server, new Lookup(name), RetryTimeout);
         if (lookup.ZoneFileHash.Length == 0)
         {
             var reason = lookup.Owner.Length == 0 ? "nobody has this name" : "the name leads nowhere";
@@ -208,7 +208,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     }
 
     private Task<GetFileReply> FetchFile(NodeId hub, string locker, string file) =>
-        CallWithRetry<GetFileReply>(hub, new GetFile(locker, file), RetryTimeout);
+        CallWithRetry(hub, new GetFile(locker, file), RetryTimeout);
 
     /// <summary>
     /// Asks the Atlas peers in turn until one returns a zone file with the right hash. A silent
@@ -221,7 +221,7 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 
         while (peersToAsk.TryDequeue(out var peer))
         {
-            var reply = await Call<ZoneFileReply>(peer.Atlas, new GetZoneFile(hash), RetryTimeout, peer.Attempts);
+            var reply = await Call(peer.Atlas, new GetZoneFile(hash), RetryTimeout, peer.Attempts);
             if (reply is null)
             {
                 peersToAsk.Enqueue(peer);

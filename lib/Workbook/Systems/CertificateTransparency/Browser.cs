@@ -19,7 +19,7 @@ public sealed partial class Browser(TransparencyRules rules)
     /// <summary>Returns the certificate of a page, or null if the browser refuses it.</summary>
     private async Task<Certificate?> Connect(string name)
     {
-        var hello = await CallUntilAnswered<ServerHello>(TransparencyLog.Thief, new Hello(name));
+        var hello = await CallUntilAnswered(TransparencyLog.Thief, new Hello(name));
 
         // The signature is valid and the name matches. Before Certificate Transparency, browsers
         // checked nothing else.
@@ -48,7 +48,7 @@ public sealed partial class Browser(TransparencyRules rules)
         if (!_rules.AuditPromises || _promise is not { Entry: var entry }) return;
 
         var leaf = HashTree.HashLeaf(entry.ToBytes());
-        var reply = await CallUntilAnswered<GetProofByHashReply>(Log, new GetProofByHash(leaf, head.Count));
+        var reply = await CallUntilAnswered(Log, new GetProofByHash(leaf, head.Count));
         var isIncluded = reply.Path is { } path
             && HashTree.CheckInclusion((ulong)reply.Index, (ulong)head.Count, leaf, path, head.Root) is null;
         if (isIncluded)

@@ -10,8 +10,8 @@ namespace Workbook.CertificateTransparency;
 /// </summary>
 public abstract class Party : Process
 {
-    private protected Task<T> CallUntilAnswered<T>(NodeId node, Message request)
-        where T : Message => CallWithRetry<T>(node, request, 1.Minutes());
+    private protected Task<T> CallUntilAnswered<T>(NodeId node, IRequest<T> request)
+        where T : Message => CallWithRetry(node, request, 1.Minutes());
 }
 
 /// <summary>
@@ -105,7 +105,7 @@ public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, Transparen
     {
         // Measure the head's age at our request, because a slow reply is not the log's fault.
         var requestTime = Now.SinceStart;
-        var reply = await CallUntilAnswered<GetTreeHeadReply>(Log, new GetTreeHead());
+        var reply = await CallUntilAnswered(Log, new GetTreeHead());
         var head = reply.Head;
         var isOld = requestTime - head.Signed > TransparencyLog.MaxMergeDelay;
         if (isOld && rules.RefuseStaleTreeHeads) RefuteTree("The log shows a tree that is older than a day.");
@@ -129,9 +129,7 @@ public abstract class LogWatcher(NodeId peer, TimeSpan checkInterval, Transparen
         if (small.Count <= 0) return;
 
         var request = new GetConsistency(small.Count, large.Count);
-        var proof = small.Count == large.Count
-            ? []
-            : (await CallUntilAnswered<GetConsistencyReply>(Log, request)).Proof;
+        var proof = small.Count == large.Count ? [] : (await CallUntilAnswered(Log, request)).Proof;
         var proofError = proof is null
             ? "it gives no proof"
             : HashTree.CheckConsistency((ulong)small.Count, (ulong)large.Count, small.Root, large.Root, proof);

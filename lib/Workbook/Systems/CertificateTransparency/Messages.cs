@@ -61,13 +61,13 @@ public sealed record LogEntry(TimeSpan Promised, Certificate Certificate)
 public sealed record TreeHead(long Count, TreeHash Root, TimeSpan Signed);
 
 /// <summary>Submits a certificate. The log replies at once with a promise.</summary>
-public sealed record AddChain(Certificate Certificate) : Message;
+public sealed record AddChain(Certificate Certificate) : Message, IRequest<Promise>;
 
 /// <summary>A signed promise to add the certificate to the tree within a day (SCT, §3).</summary>
 public sealed record Promise(LogEntry Entry) : Message;
 
 /// <summary>Asks the log for its current tree head.</summary>
-public sealed record GetTreeHead : Message;
+public sealed record GetTreeHead : Message, IRequest<GetTreeHeadReply>;
 
 /// <summary>The log's signed tree head.</summary>
 public sealed record GetTreeHeadReply(TreeHead Head) : Message;
@@ -75,13 +75,13 @@ public sealed record GetTreeHeadReply(TreeHead Head) : Message;
 /// <summary>
 /// Asks for a proof that the tree of the second size extends the tree of the first size.
 /// </summary>
-public sealed record GetConsistency(long First, long Second) : Message;
+public sealed record GetConsistency(long First, long Second) : Message, IRequest<GetConsistencyReply>;
 
 /// <summary>The consistency proof, or null if the log has none.</summary>
 public sealed record GetConsistencyReply(IReadOnlyList<TreeHash>? Proof) : Message;
 
 /// <summary>Asks for a proof that an entry is in the tree of the given size.</summary>
-public sealed record GetProofByHash(TreeHash Leaf, long Count) : Message;
+public sealed record GetProofByHash(TreeHash Leaf, long Count) : Message, IRequest<GetProofByHashReply>;
 
 /// <summary>
 /// The entry's index and audit path. The path is null if the entry is not in the tree.
@@ -89,13 +89,13 @@ public sealed record GetProofByHash(TreeHash Leaf, long Count) : Message;
 public sealed record GetProofByHashReply(long Index, IReadOnlyList<TreeHash>? Path) : Message;
 
 /// <summary>Asks for the entries from one index to another, both included.</summary>
-public sealed record GetEntries(long Start, long End) : Message;
+public sealed record GetEntries(long Start, long End) : Message, IRequest<GetEntriesReply>;
 
 /// <summary>The requested entries.</summary>
 public sealed record GetEntriesReply(IReadOnlyList<LogEntry> Entries) : Message;
 
 /// <summary>A browser opens a page.</summary>
-public sealed record Hello(string Name) : Message;
+public sealed record Hello(string Name) : Message, IRequest<ServerHello>;
 
 /// <summary>The server shows its certificate, and the log's promise if it has one.</summary>
 public sealed record ServerHello(Certificate Certificate, Promise? Promise) : Message;

@@ -17,14 +17,14 @@ public sealed class Owner(TransparencyRules rules) : LogWatcher(peer: "browser",
     /// holder's name, so a genuine certificate has the same name twice.
     /// </summary>
     public Task<Promise> SubmitCertificate() =>
-        CallUntilAnswered<Promise>(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
+        CallUntilAnswered(Log, new AddChain(new Certificate(TransparencyLog.Victim, TransparencyLog.Victim)));
 
     /// <inheritdoc/>
     protected override async Task ExamineHead(TreeHead head)
     {
         if (head.Count <= _tree.Count) return;
 
-        var reply = await CallUntilAnswered<GetEntriesReply>(Log, new GetEntries(_tree.Count, head.Count - 1));
+        var reply = await CallUntilAnswered(Log, new GetEntries(_tree.Count, head.Count - 1));
         foreach (var entry in reply.Entries)
         {
             _tree.Add(entry.ToBytes());

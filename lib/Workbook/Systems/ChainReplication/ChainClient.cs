@@ -57,7 +57,7 @@ public abstract class ConfiguredClient(NodeId master, Configuration initial, Cha
         var reply = await call;
         if (reply is null)
         {
-            var news = await Call<NewConfiguration>(PickConfigurationSource(), new GetConfiguration(), atMost);
+            var news = await Call(PickConfigurationSource(), new GetConfiguration(), atMost);
             if (news is not null) Receive(news, from: default);
         }
 

@@ -27,7 +27,7 @@ public sealed class ChainMaster(Configuration initial, IReadOnlyList<NodeId> cli
             var predecessor = next.Servers[index - 1];
             var successor = next.Servers[index];
             if (Configuration.SuccessorOf(predecessor) == successor) continue;
-            var lastReceived = await Call<LastReceived>(successor, new NewPredecessor(next), Options.FailureTimeout);
+            var lastReceived = await Call(successor, new NewPredecessor(next), Options.FailureTimeout);
 
             // Without an answer the master reports update 0, so the predecessor resends all it has.
             Send(predecessor, new NewSuccessor(next, lastReceived?.Sequence ?? 0));

@@ -398,7 +398,7 @@ public class ChainServer(NodeId master, Configuration? initial, ChainRules rules
         var peers = Configuration?.Servers.Where(server => server != Self) ?? [];
         foreach (var peer in peers)
         {
-            var reply = await Call<NewConfiguration>(peer, new GetConfiguration(), Options.FailureTimeout);
+            var reply = await Call(peer, new GetConfiguration(), Options.FailureTimeout);
             if (reply is not null || Configuration is null || !Configuration.Has(peer)) continue;
 
             Note($"decides alone that {peer} is dead");

@@ -119,7 +119,7 @@ public abstract class ConfiguredServer(NodeId master, Configuration? initial, Ch
     {
         var sentAt = Now;
         var heartbeat = new Heartbeat(IsMember ? Configuration!.Number : 0);
-        var reply = await Call<HeartbeatReply>(master, heartbeat, options.FailureTimeout);
+        var reply = await Call(master, heartbeat, options.FailureTimeout);
         if (reply is null) return;
 
         LatestPublishedNumber = Math.Max(LatestPublishedNumber ?? 0, reply.Configuration.Number);

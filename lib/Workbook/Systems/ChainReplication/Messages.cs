@@ -85,7 +85,7 @@ public sealed record Ack(long Configuration, long Sequence) : Message;
 /// <param name="Configuration">
 /// The number of the server's configuration, or 0 if it is not a member of any.
 /// </param>
-public sealed record Heartbeat(long Configuration) : Message;
+public sealed record Heartbeat(long Configuration) : Message, IRequest<HeartbeatReply>;
 
 /// <summary>The master's answer to a heartbeat.</summary>
 /// <param name="Configuration">The newest configuration.</param>
@@ -96,7 +96,7 @@ public sealed record Heartbeat(long Configuration) : Message;
 public sealed record HeartbeatReply(Configuration Configuration, bool HasLease) : Message;
 
 /// <summary>Figure 3, message 1: the master tells a server about its new predecessor.</summary>
-public sealed record NewPredecessor(Configuration Configuration) : Message;
+public sealed record NewPredecessor(Configuration Configuration) : Message, IRequest<LastReceived>;
 
 /// <summary>Figure 3, message 2: that server reports its last update.</summary>
 public sealed record LastReceived(long Sequence) : Message;
@@ -110,8 +110,8 @@ public sealed record NewSuccessor(Configuration Configuration, long Sequence) : 
 /// <summary>The master tells clients and servers who serves now.</summary>
 public sealed record NewConfiguration(Configuration Configuration) : Message;
 
-/// <summary>A client asks who serves; the answer is a <see cref="NewConfiguration"/>.</summary>
-public sealed record GetConfiguration : Message;
+/// <summary>A client asks who serves.</summary>
+public sealed record GetConfiguration : Message, IRequest<NewConfiguration>;
 
 /// <summary>The master asks the tail to copy its data to a new server.</summary>
 /// <param name="Next">The configuration with the new server as its tail, when it has caught
@@ -144,4 +144,4 @@ public sealed record CaughtUp(long Configuration) : Message;
 /// report its last one.
 /// </summary>
 /// <param name="Configuration">The number of the configuration that will come.</param>
-public sealed record Stop(long Configuration) : Message;
+public sealed record Stop(long Configuration) : Message, IRequest<LastReceived>;

@@ -229,7 +229,7 @@ public sealed class PrimaryBackupMaster(
         if (next.Head == Configuration.Head || !rules.MostUpToDateLeads) return next;
 
         var replies = await Task.WhenAll(
-            next.Servers.Select(backup => Call<LastReceived>(backup, new Stop(next.Number), Options.FailureTimeout)));
+            next.Servers.Select(backup => Call(backup, new Stop(next.Number), Options.FailureTimeout)));
         if (replies.Contains(null)) return null;
 
         var backups = next.Servers.Zip(replies, (name, reply) => (Name: name, LastSequence: reply!.Sequence));

@@ -20,7 +20,7 @@ public sealed class CraqClient(NodeId master, Configuration initialChain, CraqRu
     {
         if (consistency.Versions < 0 || consistency.Age < TimeSpan.Zero)
             throw new ArgumentException("No version meets a negative bound: give Versions and Age of 0 or more.");
-        return Call<KeyValueReply>(server, new WeakGet(CheckText(key), consistency), atMost);
+        return Call(server, new WeakGet(CheckText(key), consistency), atMost);
     }
 
     /// <inheritdoc/>

@@ -116,7 +116,7 @@ public sealed class CraqServer(NodeId master, Configuration? initialChain, CraqR
     private async Task<long?> AskTail(string key)
     {
         if (IsTail) return LastAcknowledged;
-        var reply = await Call<VersionReply>(Configuration!.Tail, new VersionQuery(key), Options.RetryAfter);
+        var reply = await Call(Configuration!.Tail, new VersionQuery(key), Options.RetryAfter);
         return reply?.Committed;
     }
 

@@ -1,3 +1,4 @@
+using Workbook.Clusters;
 using Workbook.Sim;
 
 namespace Workbook.Craq;
@@ -31,10 +32,10 @@ public sealed record Consistency(int Versions, TimeSpan Age)
 }
 
 /// <summary>A query that accepts a weaker consistency.</summary>
-public sealed record WeakGet(string Key, Consistency Consistency) : Message;
+public sealed record WeakGet(string Key, Consistency Consistency) : Message, IRequest<KeyValueReply>;
 
 /// <summary>A server asks the tail for its last committed update.</summary>
-public sealed record VersionQuery(string Key) : Message;
+public sealed record VersionQuery(string Key) : Message, IRequest<VersionReply>;
 
 /// <summary>
 /// The last update that is on all servers. The asking server finds the matching version of the

@@ -57,7 +57,7 @@ public sealed partial class DynamoServer
         if (peers.Count == 0) return;
 
         var peer = Random.Pick(peers);
-        var reply = await Ask<GossipReply>(peer, new Gossip([.. _history.Values]));
+        var reply = await Ask(peer, new Gossip([.. _history.Values]));
         if (reply is not null) MergeHistory(reply.History);
     }
 

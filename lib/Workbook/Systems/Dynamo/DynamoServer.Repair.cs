@@ -19,7 +19,7 @@ public sealed partial class DynamoServer
     private async Task HandOff(KeyCopy copy)
     {
         var store = new Store(copy.Key, copy.Siblings);
-        var replies = await Task.WhenAll(copy.Hints.Select(replica => Ask<StoreReply>(replica, store)));
+        var replies = await Task.WhenAll(copy.Hints.Select(replica => Ask(replica, store)));
 
         // If anything has arrived for this key meanwhile, the next round sends it again.
         var hasChanged = !ReferenceEquals(_copies[copy.Key], copy);
@@ -50,7 +50,7 @@ public sealed partial class DynamoServer
         while (true)
         {
             var hashes = new CompareHashes(places, [.. places.Select(place => tree[place])]);
-            var reply = await Ask<CompareHashesReply>(peer, hashes);
+            var reply = await Ask(peer, hashes);
             if (reply is null || reply.Places.Count == 0) return;
 
             places = reply.Places;
@@ -58,7 +58,7 @@ public sealed partial class DynamoServer
             places = [.. places.SelectMany(MerkleTree.ChildrenOf)];
         }
 
-        var exchangeReply = await Ask<ExchangeReply>(peer, new Exchange(places, tree.KeysAt(places)));
+        var exchangeReply = await Ask(peer, new Exchange(places, tree.KeysAt(places)));
         foreach (var store in exchangeReply?.Keys ?? []) StoreVersions(store);
     }
 

@@ -17,7 +17,7 @@ public sealed partial class DynamoServer
             var candidates = replicas.Where(replica => !rules.SloppyQuorum || !_suspects.Contains(replica));
             foreach (var replica in candidates)
             {
-                var reply = await Ask<ForwardReply>(replica, new Forward(put, client));
+                var reply = await Ask(replica, new Forward(put, client));
                 if (reply is not null) return;
             }
         }
@@ -47,7 +47,7 @@ public sealed partial class DynamoServer
         StoreVersions(new Store(key, new Siblings([version]), Hint: replicas[0]));
 
         var siblings = this[key];
-        await AskQuorum<StoreReply>(
+        await AskQuorum(
             replicas, FallbacksOf(key).Prepend(Self), options.W, client,
             makeRequest: hint => new Store(key, siblings, hint),
             makeAnswer: _ => new Written(version));
@@ -63,7 +63,7 @@ public sealed partial class DynamoServer
     private async Task CoordinateGet(string key, Caller client)
     {
         var replicas = ReplicasOf(key);
-        var replies = await AskQuorum<FetchReply>(
+        var replies = await AskQuorum(
             replicas, FallbacksOf(key), options.R, client,
             makeRequest: _ => new Fetch(key),
             makeAnswer: firstReplies => new Versions(key, MergeReplies(firstReplies)));
@@ -74,7 +74,7 @@ public sealed partial class DynamoServer
         foreach (var (node, reply) in replies)
         {
             if (replicas.Contains(node) && reply.Siblings != merged)
-                Spawn(() => Ask<StoreReply>(node, new Store(key, merged)));
+                Spawn(() => Ask(node, new Store(key, merged)));
         }
     }
 
@@ -99,7 +99,8 @@ public sealed partial class DynamoServer
     /// <returns>All replies, once every node has answered or timed out.</returns>
     private async Task<List<(NodeId Node, TReply Reply)>> AskQuorum<TReply>(
         IReadOnlyList<NodeId> replicas, IEnumerable<NodeId> fallbacks, int quorumSize, Caller client,
-        Func<NodeId?, Message> makeRequest, Func<IEnumerable<TReply>, Message> makeAnswer) where TReply : Message
+        Func<NodeId?, IRequest<TReply>> makeRequest, Func<IEnumerable<TReply>, Message> makeAnswer)
+        where TReply : Message
     {
         var unusedFallbacks = new Queue<NodeId>(rules.SloppyQuorum ? fallbacks.Except(replicas) : []);
         var replies = new List<(NodeId Node, TReply Reply)>();
@@ -113,7 +114,7 @@ public sealed partial class DynamoServer
             // A suspect is still asked, because it may be back. But nobody waits for its timeout.
             var fallbackCall = _suspects.Contains(node) ? AskNextFallback(replica) : null;
             var hint = node == replica ? default(NodeId?) : replica;
-            var reply = await Ask<TReply>(node, makeRequest(hint));
+            var reply = await Ask(node, makeRequest(hint));
             if (reply is not null)
             {
                 AssertInvariant(replies.TrueForAll(earlier => earlier.Node != node));

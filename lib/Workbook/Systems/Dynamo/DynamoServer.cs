@@ -85,10 +85,10 @@ public sealed partial class DynamoServer(
     };
 
     /// <summary>Asks a node, which may be this one. Returns null after a timeout.</summary>
-    private async Task<TReply?> Ask<TReply>(NodeId node, Message request) where TReply : Message
+    private async Task<TReply?> Ask<TReply>(NodeId node, IRequest<TReply> request) where TReply : Message
     {
-        if (node == Self) return (TReply?)HandleLocally(request, Self);
-        var reply = await Call<TReply>(node, request, options.Timeout);
+        if (node == Self) return (TReply?)HandleLocally((Message)request, Self);
+        var reply = await Call(node, request, options.Timeout);
         if (reply is null) _suspects.Add(node);
         else _suspects.Remove(node);
         return reply;

@@ -74,7 +74,7 @@ public sealed partial class FarmMachine
             {
                 await WaitForLease();
                 if (Now >= _leaseUntil) Note($"reads {key}, although its lease has expired");
-                var reply = await Call<ObjectRead>(PrimaryOf(key), new ReadObject(key), ReplyTimeout, attempts);
+                var reply = await Call(PrimaryOf(key), new ReadObject(key), ReplyTimeout, attempts);
                 if (reply is null) continue;
 
                 // After a change of configuration, the reply may come from an expelled primary.
@@ -180,14 +180,14 @@ public sealed partial class FarmMachine
     /// has a newer configuration than the transaction. An older one does not stop it: a primary may
     /// answer a lock request before it hears of the request's configuration.
     /// </summary>
-    private async Task SendUntilAcknowledged(NodeId machine, Message message, long configuration)
+    private async Task SendUntilAcknowledged(NodeId machine, IRequest<HardwareAck> message, long configuration)
     {
         var startedAt = Now;
         var attempts = new AttemptGroup();
         while (_configuration.Number <= configuration)
         {
             var timeout = ChooseRetryInterval(ResendInterval, startedAt);
-            var ack = await Call<HardwareAck>(machine, message, timeout, attempts);
+            var ack = await Call(machine, message, timeout, attempts);
             if (ack is not null) return;
         }
 

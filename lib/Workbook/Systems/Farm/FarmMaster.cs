@@ -145,12 +145,11 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
 
         // Only a replica with the whole region may be its primary (§5.4).
         Assert(next.Regions.All(region => !next.Joining.Contains(region[0])));
-        if (await CallAllMembers<ConfigurationAck>(_ => new NewConfiguration(next)) is null) return false;
+        if (await CallAllMembers(_ => new NewConfiguration(next)) is null) return false;
 
         // An expelled machine that is still alive stops when its lease ends.
         if (rules.PreciseMembership) await Sleep(LongestLease);
-        var repliesByMachine =
-            await CallAllMembers<Known>(machine => new Drain(next.Number, next.Joining.Contains(machine)));
+        var repliesByMachine = await CallAllMembers(machine => new Drain(next.Number, next.Joining.Contains(machine)));
         if (repliesByMachine is null) return false;
 
         // A machine that obeys a decision discards its evidence. So the decisions go to disk first,
@@ -168,7 +167,7 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
 
         journal.Append([new Unannounced(decisions)]);
         var objects = next.Regions.SelectMany(region => repliesByMachine[region[0]].Objects).ToDictionary();
-        if (await CallAllMembers<ConfigurationAck>(_ => new Decisions(next, decisions, objects)) is null) return false;
+        if (await CallAllMembers(_ => new Decisions(next, decisions, objects)) is null) return false;
 
         journal.Append([new Unannounced([])]);
         AdoptConfiguration(next with { Joining = [] });
@@ -223,7 +222,8 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
     /// or fallen silent.
     /// </summary>
     /// <returns>The replies, or null if one is missing.</returns>
-    private async Task<Dictionary<NodeId, T>?> CallAllMembers<T>(Func<NodeId, Message> createRequest) where T : Message
+    private async Task<Dictionary<NodeId, T>?> CallAllMembers<T>(Func<NodeId, IRequest<T>> createRequest)
+        where T : Message
     {
         var replies = await Task.WhenAll(Configuration.Machines.Select(async machine =>
         {
@@ -231,7 +231,7 @@ public sealed class FarmMaster(FarmConfiguration initialConfiguration, FarmRules
             var request = createRequest(machine);
             while (HasRecentHeartbeat(machine))
             {
-                if (await Call<T>(machine, request, 1.Milliseconds(), attempts) is { } reply) return reply;
+                if (await Call(machine, request, 1.Milliseconds(), attempts) is { } reply) return reply;
             }
 
             return null;

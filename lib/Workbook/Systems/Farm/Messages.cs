@@ -52,13 +52,13 @@ public sealed record FarmConfiguration(
 /// <summary>
 /// A one-sided read of another machine's memory. The network card answers without the processor.
 /// </summary>
-public sealed record ReadObject(string Key) : Message;
+public sealed record ReadObject(string Key) : Message, IRequest<ObjectRead>;
 
 /// <summary>The object as the network card found it.</summary>
 public sealed record ObjectRead(FarmObject Object, string Key) : Message;
 
 /// <summary>Writes a record into a log in another machine's memory.</summary>
-public sealed record WriteRecord(TransactionRecord Record) : Message;
+public sealed record WriteRecord(TransactionRecord Record) : Message, IRequest<HardwareAck>;
 
 /// <summary>The record is in the receiver's memory. Its processor has not seen it yet.</summary>
 public sealed record HardwareAck : Message;
@@ -105,7 +105,7 @@ public sealed record Truncate(string Transaction, long Configuration) : Transact
 /// A primary's reply to <see cref="LockObjects"/>, which says whether it has locked all objects. It
 /// is written into the coordinator's memory, whose card acknowledges it.
 /// </summary>
-public sealed record LockReply(string Transaction, bool IsLocked) : Message
+public sealed record LockReply(string Transaction, bool IsLocked) : Message, IRequest<HardwareAck>
 {
     /// <summary>The reason for a no, which only pictures use.</summary>
     public string? Refusal { get; init; }
@@ -138,7 +138,7 @@ public sealed record LeaseGrant(long Incarnation) : Message;
 public sealed record Expelled : Message;
 
 /// <summary>A machine has failed or come back, so the configuration changes (§5.2).</summary>
-public sealed record NewConfiguration(FarmConfiguration Configuration) : Message;
+public sealed record NewConfiguration(FarmConfiguration Configuration) : Message, IRequest<ConfigurationAck>;
 
 /// <summary>
 /// A machine has adopted the new configuration, and no longer trusts machines outside it.
@@ -150,7 +150,7 @@ public sealed record ConfigurationAck : Message;
 /// </summary>
 /// <param name="Configuration">The new configuration.</param>
 /// <param name="IsNew">Whether the machine has just joined, so that its memory is stale.</param>
-public sealed record Drain(long Configuration, bool IsNew) : Message;
+public sealed record Drain(long Configuration, bool IsNew) : Message, IRequest<Known>;
 
 /// <summary>A machine's record of a transaction.</summary>
 /// <param name="Configuration">The configuration in which the transaction commits.</param>
@@ -188,4 +188,4 @@ public sealed record Known(
 public sealed record Decisions(
     FarmConfiguration Configuration,
     IReadOnlyDictionary<string, IReadOnlyList<Change>?> Transactions,
-    IReadOnlyDictionary<string, FarmObject> Objects) : Message;
+    IReadOnlyDictionary<string, FarmObject> Objects) : Message, IRequest<ConfigurationAck>;

@@ -209,7 +209,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
             }
 
             var revoke = new Revoke(number, holder.Grant, lease);
-            var reply = await Call<Released>(validLease.Owner, revoke, options.RetryAfter, attempts);
+            var reply = await Call(validLease.Owner, revoke, options.RetryAfter, attempts);
 
             // The holder may have got a newer grant meanwhile.
             if (reply is not null && lockState.Holders.GetValueOrDefault(lease) == holder)
@@ -229,7 +229,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         while (_leases.ContainsKey(number))
         {
             var request = new ReportLocks(number, _lastGrant);
-            var report = await Call<LocksHeld>(lease.Owner, request, options.RetryAfter, attempts);
+            var report = await Call(lease.Owner, request, options.RetryAfter, attempts);
 
             // A report may come so late that the workstation's log has been replayed meanwhile.
             if (report is null || !_leases.ContainsKey(number)) continue;
@@ -277,8 +277,7 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         var attempts = new AttemptGroup();
         while (lease is { IsExpired: false })
         {
-            var reply = await Call<Recovered>(
-                lease.Owner, new Recover(deadLease, helperLease), options.RetryAfter, attempts);
+            var reply = await Call(lease.Owner, new Recover(deadLease, helperLease), options.RetryAfter, attempts);
             if (reply is not null) return true;
         }
 

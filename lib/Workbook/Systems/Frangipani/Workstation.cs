@@ -214,7 +214,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         {
             var sentAt = Now;
             var request = new OpenTable(Incarnation, attempt);
-            var leased = await CallWithRetry<Leased>(LockServer, request, options.RetryAfter);
+            var leased = await CallWithRetry(LockServer, request, options.RetryAfter);
 
             // A lease counts from the request, so a reply that took too long is of little use.
             if (Now - sentAt < options.RenewalInterval)
@@ -229,7 +229,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         {
             await Sleep(wasAnswered ? options.RenewalInterval : options.RetryAfter);
             var sentAt = Now;
-            var reply = await Call<Renewed>(LockServer, new Renew(_lease), options.RenewalInterval / 2);
+            var reply = await Call(LockServer, new Renew(_lease), options.RenewalInterval / 2);
             wasAnswered = reply is not null;
             if (reply is { IsValid: true }) _leaseEnds = sentAt + options.Lease;
             if (reply is { IsValid: false }) AbandonLease();
@@ -357,7 +357,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
                 RecordAnswer();
                 if (_cache.TryGetValue(block, out var cachedBlock)) return cachedBlock;
 
-                var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(block), options.RetryAfter);
+                var reply = await CallWithRetry(Petal, new ReadBlock(block), options.RetryAfter);
                 ThrowIfLost();
                 if (reply.Inode is not null) _cache.TryAdd(block, reply.Inode);
                 return _cache.GetValueOrDefault(block);
@@ -388,7 +388,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
         var attempts = new AttemptGroup();
         Granted? granted = null;
         while (granted is null && HasLease())
-            granted = await Call<Granted>(LockServer, new Acquire(block, mode, _lease), options.RetryAfter, attempts);
+            granted = await Call(LockServer, new Acquire(block, mode, _lease), options.RetryAfter, attempts);
         _lockRequests.Remove(block);
         if (granted is null || !HasLease()) return;
 
@@ -490,7 +490,7 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
                 continue;
             }
 
-            var reply = await Call<Stored>(Petal, write, options.RetryAfter, attempts);
+            var reply = await Call(Petal, write, options.RetryAfter, attempts);
             if (reply is not null) return;
         }
     }
@@ -500,10 +500,10 @@ public sealed partial class Workstation(FrangipaniRules rules, FrangipaniOptions
     /// </summary>
     private async Task ReplayLog(int lease)
     {
-        var log = await CallWithRetry<LogRead>(Petal, new ReadLog(lease), options.RetryAfter);
+        var log = await CallWithRetry(Petal, new ReadLog(lease), options.RetryAfter);
         foreach (var change in log.Records.SelectMany(record => record.Changes))
         {
-            var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(change.Number), options.RetryAfter);
+            var reply = await CallWithRetry(Petal, new ReadBlock(change.Number), options.RetryAfter);
             var onDisk = reply.Inode;
             if (rules.ReplayOnlyNewer && onDisk is not null && onDisk.Version >= change.Version) continue;
             await WriteToPetal(new WriteBlock(_lease, TakeWriteNumber(), change with { Text = onDisk?.Text ?? "" }));

@@ -126,11 +126,11 @@ public sealed class Database(
         await Sleep(options.LogReadAfter);
         if (rules.RepeatLostDeletes)
         {
-            await CallWithRetry<Done>(cache, delete, options.RepeatAfter);
+            await CallWithRetry(cache, delete, options.RepeatAfter);
         }
         else
         {
-            var reply = await Call<Done>(cache, delete, options.RepeatAfter);
+            var reply = await Call(cache, delete, options.RepeatAfter);
             if (reply is null) Note(new DeleteAbandoned(delete.Key, cache));
         }
 
@@ -146,7 +146,7 @@ public sealed class Database(
             var startIndex = _replicatedCount;
             var changes = _log[_replicatedCount..];
             var replicate = new Replicate(startIndex, changes);
-            if (changes.Count > 0) await CallWithRetry<Done>(replica, replicate, timeout);
+            if (changes.Count > 0) await CallWithRetry(replica, replicate, timeout);
             else await Sleep(options.LogReadAfter);
             _replicatedCount = startIndex + changes.Count;
         }

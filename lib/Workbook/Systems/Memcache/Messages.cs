@@ -35,7 +35,7 @@ public sealed record Wait : Message;
 /// <summary>Fills a key.</summary>
 /// <param name="Row">The row from the database, or from a warm cache.</param>
 /// <param name="Token">The lease; null for a copy from another cluster.</param>
-public sealed record Fill(string Key, Row Row, ulong? Token) : Message;
+public sealed record Fill(string Key, Row Row, ulong? Token) : Message, IRequest<Filled>;
 
 /// <summary>Says whether the cache has stored the value.</summary>
 public sealed record Filled(bool IsStored) : Message;
@@ -43,24 +43,24 @@ public sealed record Filled(bool IsStored) : Message;
 /// <summary>
 /// Overwrites a cached value unconditionally. This is unsafe, and is used only when a rule is off.
 /// </summary>
-public sealed record Replace(string Key, Row Row) : Message;
+public sealed record Replace(string Key, Row Row) : Message, IRequest<Done>;
 
 /// <summary>Deletes a key from a cache.</summary>
 /// <param name="AndMarker">
 /// Whether to remove the remote marker, too, because its write has arrived.
 /// </param>
-public sealed record Delete(string Key, bool AndMarker = false) : Message;
+public sealed record Delete(string Key, bool AndMarker = false) : Message, IRequest<Done>;
 
 /// <summary>
 /// Sets a remote marker, which says that a web server in this region is writing the key (§5).
 /// </summary>
-public sealed record SetMarker(string Key) : Message;
+public sealed record SetMarker(string Key) : Message, IRequest<Done>;
 
 /// <summary>An acknowledgment.</summary>
 public sealed record Done : Message;
 
 /// <summary>Asks a database for a row.</summary>
-public sealed record Query(string Key) : Message;
+public sealed record Query(string Key) : Message, IRequest<Answer>;
 
 /// <summary>The database's reply, with the row that it holds.</summary>
 public sealed record Answer(Row Row) : Message;
@@ -71,7 +71,8 @@ public sealed record Answer(Row Row) : Message;
 /// <param name="Number">
 /// The number of the client's write, so that the database can detect a duplicate.
 /// </param>
-public sealed record Write(string Key, string Value, bool HasMarker, string Client, int Number) : Message;
+public sealed record Write(string Key, string Value, bool HasMarker, string Client, int Number)
+    : Message, IRequest<Committed>;
 
 /// <summary>The database has committed the write.</summary>
 public sealed record Committed(Row Row) : Message;
@@ -81,4 +82,4 @@ public sealed record Change(Write Write, Row Row);
 
 /// <summary>The master database sends its new log entries to the follower.</summary>
 /// <param name="From">The log index of the first of these entries.</param>
-public sealed record Replicate(int From, IReadOnlyList<Change> Changes) : Message;
+public sealed record Replicate(int From, IReadOnlyList<Change> Changes) : Message, IRequest<Done>;

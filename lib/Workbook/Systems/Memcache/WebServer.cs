@@ -48,7 +48,7 @@ public sealed partial class WebServer : ScriptedProcess<WebServer>
 
         _writeCount++;
         var write = new Write(key, value, hasMarker, UniqueName, _writeCount);
-        var row = (await CallDatabase<Committed>(_backends.Master, write)).Row;
+        var row = (await CallDatabase(_backends.Master, write)).Row;
 
         if (!_rules.DeleteInOwnCluster) Note(new OwnDeleteSkipped(key, _backends.Cache));
         if (_rules.WriteBeforeDelete) await Invalidate(key);
@@ -65,13 +65,13 @@ public sealed partial class WebServer : ScriptedProcess<WebServer>
     /// Sends the cache a message, and gives up if it stays silent. Nobody waits for a dead cache,
     /// because the database repeats all deletes (§4.1).
     /// </summary>
-    private async Task TellCache(Message message)
+    private async Task TellCache(IRequest<Done> message)
     {
         // This ties the attempts together, so that a late reply to an earlier one still counts.
         var attempts = new AttemptGroup();
         for (var timeouts = 0; timeouts < MaxTimeouts; timeouts++)
         {
-            var reply = await Call<Done>(_backends.Cache, message, _options.RepeatAfter, attempts);
+            var reply = await Call(_backends.Cache, message, _options.RepeatAfter, attempts);
             if (reply is not null) return;
         }
     }
@@ -117,7 +117,7 @@ public sealed partial class WebServer : ScriptedProcess<WebServer>
 
         // Without a token, the database's answer is not cached (§3.1).
         CacheBypassCount++;
-        return (await CallDatabase<Answer>(_backends.Master, new Query(key))).Row;
+        return (await CallDatabase(_backends.Master, new Query(key))).Row;
     }
 
     private async Task<Row> FillAfterMiss(NodeId cache, string key, Miss miss)
@@ -128,17 +128,17 @@ public sealed partial class WebServer : ScriptedProcess<WebServer>
             var warmReply = await Call<Message>(warmCache, new LeaseGet(key, IsForCopy: true), _options.GetTimeout);
             if (warmReply is Hit hit)
             {
-                var fillReply = await Call<Filled>(cache, new Fill(key, hit.Row, Token: null), _options.RepeatAfter);
+                var fillReply = await Call(cache, new Fill(key, hit.Row, Token: null), _options.RepeatAfter);
                 if (fillReply is { IsStored: true }) return hit.Row;
             }
         }
 
         var database = miss.HasMarker ? _backends.Master : _backends.Database;
-        var row = (await CallDatabase<Answer>(database, new Query(key))).Row;
-        await Call<Filled>(cache, new Fill(key, row, miss.Token), _options.RepeatAfter);
+        var row = (await CallDatabase(database, new Query(key))).Row;
+        await Call(cache, new Fill(key, row, miss.Token), _options.RepeatAfter);
         return row;
     }
 
-    private Task<TReply> CallDatabase<TReply>(NodeId node, Message request)
-        where TReply : Message => CallWithRetry<TReply>(node, request, _options.RepeatAfter);
+    private Task<TReply> CallDatabase<TReply>(NodeId node, IRequest<TReply> request)
+        where TReply : Message => CallWithRetry(node, request, _options.RepeatAfter);
 }

@@ -3,13 +3,13 @@ using Workbook.Sim;
 namespace Workbook.Redis;
 
 /// <summary>A client adds an order to the set.</summary>
-internal sealed record AddOrder(string Order) : Message;
+internal sealed record AddOrder(string Order) : Message, IRequest<AddOrderReply>;
 
 /// <summary>The primary confirms an order.</summary>
 internal sealed record AddOrderReply : Message;
 
 /// <summary>A client asks for the whole set.</summary>
-internal sealed record ReadOrders : Message;
+internal sealed record ReadOrders : Message, IRequest<ReadOrdersReply>;
 
 /// <summary>The orders that the primary has, the oldest first.</summary>
 internal sealed record ReadOrdersReply(IReadOnlyList<string> Orders) : Message;

@@ -13,8 +13,8 @@ internal sealed partial class RedisClient : Process
     }
 
     private async Task<bool> SendOrder(NodeId server, string order) =>
-        await Call<AddOrderReply>(server, new AddOrder(order), Timeout) is not null;
+        await Call(server, new AddOrder(order), Timeout) is not null;
 
     private async Task<IReadOnlyList<string>?> FetchOrders(NodeId server) =>
-        (await Call<ReadOrdersReply>(server, new ReadOrders(), Timeout))?.Orders;
+        (await Call(server, new ReadOrders(), Timeout))?.Orders;
 }

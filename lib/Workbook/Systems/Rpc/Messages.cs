@@ -5,24 +5,24 @@ namespace Workbook.Rpc;
 
 /// <summary>
 /// A call. The body holds the client's ID and the call's number (its XID), and both stay the same
-/// when the call is resent. The server answers with a <see cref="KeyValueReply"/>.
+/// when the call is resent.
 /// </summary>
 /// <param name="SeenUpTo">The client has the replies to all its calls up to this one.</param>
 /// <param name="Body">The operation to execute.</param>
-public sealed record RpcRequest(long SeenUpTo, KeyValueRequest Body) : Message
+public sealed record RpcRequest(long SeenUpTo, KeyValueRequest Body) : Message, IRequest<KeyValueReply>
 {
     /// <inheritdoc/>
     public override long WireBytes() => sizeof(long) + Body.WireBytes();
 }
 
 /// <summary>Asks for a key's value and version.</summary>
-public sealed record GetVersion(string Key) : Message;
+public sealed record GetVersion(string Key) : Message, IRequest<VersionReply>;
 
 /// <summary>
 /// A put that names the version it replaces, or 0 for a new key. So it can take effect only once
 /// (the lock lab).
 /// </summary>
-public sealed record PutVersion(string Key, string Value, long Version) : Message;
+public sealed record PutVersion(string Key, string Value, long Version) : Message, IRequest<VersionReply>;
 
 /// <summary>The reply to <see cref="GetVersion"/> and <see cref="PutVersion"/>.</summary>
 /// <param name="Result">The outcome.</param>

@@ -132,12 +132,12 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
     /// Repeats a request until it is answered. All attempts share an <see cref="AttemptGroup"/>, so
     /// a late answer to an earlier attempt counts, too.
     /// </summary>
-    internal async Task<(VersionReply Reply, int Attempts)> CallServer(Message request)
+    internal async Task<(VersionReply Reply, int Attempts)> CallServer(IRequest<VersionReply> request)
     {
         var attempts = new AttemptGroup();
         for (var attemptCount = 1; ; attemptCount++)
         {
-            var reply = await Call<VersionReply>(server, request, 100.Milliseconds(), attempts);
+            var reply = await Call(server, request, 100.Milliseconds(), attempts);
             if (reply is not null) return (reply, attemptCount);
         }
     }

@@ -26,7 +26,7 @@ internal sealed class LogClient(SundrConfig config) : SundrClient(config)
 
     private Task ResumeUpload(AppendToLog request)
     {
-        _pendingUpload = Ask<Done>(SundrConfig.Server, request);
+        _pendingUpload = Ask(SundrConfig.Server, request);
         return _pendingUpload;
     }
 
@@ -43,7 +43,7 @@ internal sealed class LogClient(SundrConfig config) : SundrClient(config)
         OperationNumber++;
         var acquire = new Acquire(Self.Name, OperationNumber);
         Journal.Append([acquire]);
-        var log = (await Ask<SignedLog>(SundrConfig.Server, acquire)).Entries;
+        var log = (await Ask(SundrConfig.Server, acquire)).Entries;
 
         var signedText = "";
         foreach (var entry in log)
@@ -76,7 +76,7 @@ internal sealed class LogClient(SundrConfig config) : SundrClient(config)
             _lastEntry = newEntry;
             var append = new AppendToLog(newEntry, OperationNumber);
             Journal.Append([append]);
-            await Ask<Done>(SundrConfig.Server, append);
+            await Ask(SundrConfig.Server, append);
         }
 
         return text is null

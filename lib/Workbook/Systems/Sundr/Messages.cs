@@ -14,16 +14,16 @@ public sealed record LogEntry(string User, string Path, string? Contents, string
 }
 
 /// <summary>Asks the server to lock the log and send it.</summary>
-public sealed record Acquire(string User, int Number) : Message;
+public sealed record Acquire(string User, int Number) : Message, IRequest<SignedLog>;
 
 /// <summary>The whole log.</summary>
 public sealed record SignedLog(IReadOnlyList<LogEntry> Entries) : Message;
 
 /// <summary>Appends a line to the log, and releases the lock.</summary>
-public sealed record AppendToLog(LogEntry Entry, int Number) : Message;
+public sealed record AppendToLog(LogEntry Entry, int Number) : Message, IRequest<Done>;
 
 /// <summary>Releases the lock without changing anything.</summary>
-public sealed record Release(string User, int Number) : Message;
+public sealed record Release(string User, int Number) : Message, IRequest<Done>;
 
 /// <summary>A write: the file's contents now have this hash.</summary>
 /// <param name="Path">The file: its owner, a slash, and its name.</param>
@@ -113,13 +113,13 @@ public sealed record Declared(UpdateCertificate Certificate, VersionStructure Ex
 /// <summary>
 /// Declares an operation, and asks for the structures that others have signed or declared.
 /// </summary>
-public sealed record Update(UpdateCertificate Certificate) : Message;
+public sealed record Update(UpdateCertificate Certificate) : Message, IRequest<VersionList>;
 
 /// <summary>
 /// Asks for the same as <see cref="Update"/>, but declares nothing, so the read leaves no trace.
 /// Clients send it only without <see cref="SundrRules.SignFetches"/>.
 /// </summary>
-public sealed record GetVersions(string User) : Message;
+public sealed record GetVersions(string User) : Message, IRequest<VersionList>;
 
 /// <summary>
 /// The server's reply: the newest signed structure of each user and group (the version structure
@@ -130,21 +130,21 @@ public sealed record VersionList(IReadOnlyDictionary<string, VersionStructure> L
     : Message;
 
 /// <summary>Delivers the signed version structure, which completes the operation.</summary>
-public sealed record Commit(VersionStructure Structure) : Message;
+public sealed record Commit(VersionStructure Structure) : Message, IRequest<Done>;
 
 /// <summary>
 /// Asks for a pending operation's structure. The server replies once it is signed.
 /// </summary>
-public sealed record FetchPending(string User, int Number) : Message;
+public sealed record FetchPending(string User, int Number) : Message, IRequest<Signed>;
 
 /// <summary>The signed structure of an operation that was pending.</summary>
 public sealed record Signed(VersionStructure Structure) : Message;
 
 /// <summary>Stores blocks. A client can retrieve each by its hash.</summary>
-public sealed record Store(IReadOnlyList<string> Blocks) : Message;
+public sealed record Store(IReadOnlyList<string> Blocks) : Message, IRequest<Done>;
 
 /// <summary>Asks for the block with this hash.</summary>
-public sealed record Retrieve(string Hash) : Message;
+public sealed record Retrieve(string Hash) : Message, IRequest<Block>;
 
 /// <summary>The contents of the requested block.</summary>
 public sealed record Block(string Text) : Message;

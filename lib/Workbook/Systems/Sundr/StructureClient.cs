@@ -32,7 +32,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
 
         SignInBackground(async () =>
         {
-            if (_lastStructure is not null) await Ask<Done>(SundrConfig.Server, new Commit(_lastStructure));
+            if (_lastStructure is not null) await Ask(SundrConfig.Server, new Commit(_lastStructure));
             var lastSignedNumber = _lastStructure?.Vector[Self.Name] ?? 0;
             if (OperationNumber > lastSignedNumber)
             {
@@ -53,7 +53,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
         if (text is not null) await StoreBlocks([text]);
         if (change is null && !Config.Rules.SignFetches)
         {
-            var reply = await Ask<VersionList>(SundrConfig.Server, new GetVersions(Self.Name));
+            var reply = await Ask(SundrConfig.Server, new GetVersions(Self.Name));
             CheckReply(reply, certificate: null);
             return await ReadFile(path, owner, reply);
         }
@@ -73,7 +73,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
     /// <summary>Declares an operation, and checks the server's reply.</summary>
     private async Task<VersionList> Declare(UpdateCertificate certificate)
     {
-        var versions = await Ask<VersionList>(SundrConfig.Server, new Update(certificate));
+        var versions = await Ask(SundrConfig.Server, new Update(certificate));
         CheckReply(versions, certificate);
         return versions;
     }
@@ -114,7 +114,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
 
         _lastStructure = Config.Keys.Sign(structure);
         Journal.Append([new Commit(_lastStructure)]);
-        await Ask<Done>(SundrConfig.Server, new Commit(_lastStructure));
+        await Ask(SundrConfig.Server, new Commit(_lastStructure));
     }
 
     private void CheckReply(VersionList versions, UpdateCertificate? certificate)
@@ -153,7 +153,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
         {
             var writer = write.Certificate.User;
             var number = write.Certificate.Number;
-            var reply = await Ask<Signed>(SundrConfig.Server, new FetchPending(writer, number));
+            var reply = await Ask(SundrConfig.Server, new FetchPending(writer, number));
             var structure = reply.Structure;
             if (!Config.Keys.IsSigned(structure)) throw new LieException($"{writer} has not signed its write");
             if (structure.Unsigned.Text != write.Expected.Text)
@@ -192,7 +192,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
 
     private async Task StoreBlocks(IReadOnlyList<string> texts)
     {
-        await Ask<Done>(SundrConfig.BlockStore, new Store(texts));
+        await Ask(SundrConfig.BlockStore, new Store(texts));
         foreach (var text in texts) _blockCache[SundrKeys.HashOf(text)] = text;
     }
 
@@ -203,7 +203,7 @@ internal sealed class StructureClient(SundrConfig config) : SundrClient(config)
     private async Task<string> FetchBlock(string hash)
     {
         if (_blockCache.TryGetValue(hash, out var cachedText)) return cachedText;
-        var text = (await Ask<Block>(SundrConfig.BlockStore, new Retrieve(hash))).Text;
+        var text = (await Ask(SundrConfig.BlockStore, new Retrieve(hash))).Text;
         if (Config.Rules.CheckBlockHashes && SundrKeys.HashOf(text) != hash)
             throw new LieException("the file's contents do not match their hash");
         _blockCache[hash] = text;

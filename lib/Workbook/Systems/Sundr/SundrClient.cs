@@ -108,10 +108,10 @@ public abstract partial class SundrClient : ScriptedProcess<SundrClient>
 
     /// <summary>Releases the lock, because other users may be waiting for it.</summary>
     private protected void ReleaseLock() =>
-        Spawn(() => Ask<Done>(SundrConfig.Server, new Release(Self.Name, OperationNumber)));
+        Spawn(() => Ask(SundrConfig.Server, new Release(Self.Name, OperationNumber)));
 
-    private protected Task<T> Ask<T>(NodeId node, Message request)
-        where T : Message => CallWithRetry<T>(node, request, SundrConfig.RetryTimeout);
+    private protected Task<T> Ask<T>(NodeId node, IRequest<T> request)
+        where T : Message => CallWithRetry(node, request, SundrConfig.RetryTimeout);
 
     private string ToFullPath(string path) => path.Contains('/') ? path : $"{Self.Name}/{path}";
 

@@ -69,7 +69,7 @@ internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyLi
     {
         var replica = Random.Pick(databases);
         var read = new ReplicaRead([.. Page.Accounts, Random.Pick(keys)]);
-        var reply = await Call<ReplicaReadReply>(replica, read, 50.Milliseconds());
+        var reply = await Call(replica, read, 50.Milliseconds());
         if (reply is null) return "no answer";
 
         CheckReply(replica, reply);

@@ -20,7 +20,7 @@ internal sealed class ThiefServer(LogAttack attack) : Party
 
         var name = attack == LogAttack.OtherPromise ? "thief.example" : TransparencyLog.Victim;
         var certificate = new Certificate(name, TransparencyLog.Thief);
-        var promise = await CallUntilAnswered<Promise>(LogWatcher.Log, new AddChain(certificate));
+        var promise = await CallUntilAnswered(LogWatcher.Log, new AddChain(certificate));
         Promises.Append([promise]);
         _lastPromise = promise;
         return "signed, and the log promises to take it in";
@@ -41,7 +41,7 @@ internal sealed class ThiefServer(LogAttack attack) : Party
 internal sealed class OtherSites : Party
 {
     public Task<Promise> Submit(Certificate certificate) =>
-        CallUntilAnswered<Promise>(LogWatcher.Log, new AddChain(certificate));
+        CallUntilAnswered(LogWatcher.Log, new AddChain(certificate));
 
     protected override void Start() => Spawn(async () =>
     {

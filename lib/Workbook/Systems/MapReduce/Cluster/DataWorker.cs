@@ -76,7 +76,7 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
 
         _finishedMaps.Add(order.Map);
         Note(new TaskDone(TaskKind.Map, order.Map));
-        await CallCoordinator<Noted>(new MapFinished(order.Map, order.Attempt, Session));
+        await CallCoordinator(new MapFinished(order.Map, order.Attempt, Session));
     }
 
     protected override byte[]? ReadSegment(int map, int reduce) =>
@@ -97,7 +97,7 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
 
         Input = null;
         Note(new TaskDone(TaskKind.Reduce, order.Reduce));
-        await CallCoordinator<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
+        await CallCoordinator(new ReduceFinished(order.Reduce, order.Attempt, Session));
     }
 
     /// <summary>
@@ -112,7 +112,7 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
         var fetches = new List<Task>();
         while (true)
         {
-            var reply = await CallCoordinator<MapOutputs>(new AskMapOutputs(input.ListedCount));
+            var reply = await CallCoordinator(new AskMapOutputs(input.ListedCount));
             if (reply is not null) input.AddLocations(reply.Outputs);
 
             fetches.RemoveAll(fetch => fetch.IsCompleted);
@@ -162,7 +162,7 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
     private async Task<byte[]?> RequestSegment(MapOutput output, int reduce, TimeSpan timeout)
     {
         var request = new FetchSegment(output.Map, reduce, output.Session);
-        var reply = await Call<FetchedSegment>(output.Worker, request, timeout);
+        var reply = await Call(output.Worker, request, timeout);
         return reply?.Bytes;
     }
 

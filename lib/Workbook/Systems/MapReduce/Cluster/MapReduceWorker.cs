@@ -88,13 +88,13 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     /// Repeats a request until the coordinator answers. Returns null if the worker has left
     /// meanwhile. All attempts share an <see cref="AttemptGroup"/>, so a late answer counts, too.
     /// </summary>
-    protected async Task<TReply?> CallCoordinator<TReply>(Message request)
+    protected async Task<TReply?> CallCoordinator<TReply>(IRequest<TReply> request)
         where TReply : Message
     {
         var attempts = new AttemptGroup(answer => answer is TReply);
         while (!HasLeft)
         {
-            var reply = await Call<TReply>(coordinator, request, RpcTimeout, attempts);
+            var reply = await Call(coordinator, request, RpcTimeout, attempts);
             if (reply is not null)
             {
                 _coordinatorHeardAt = Now;
@@ -109,7 +109,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
 
     private async Task JoinJob()
     {
-        var job = await CallCoordinator<JobDescription>(new AskJob());
+        var job = await CallCoordinator(new AskJob());
         if (job is null) return;
 
         await PrepareJob(job);
@@ -157,7 +157,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
         }
         catch (MapReduceException exception)
         {
-            await CallCoordinator<Noted>(new TaskFailed(kind, task, exception.Message));
+            await CallCoordinator(new TaskFailed(kind, task, exception.Message));
         }
 
         _taskBySlot.Remove(kind);

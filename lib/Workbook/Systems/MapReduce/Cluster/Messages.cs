@@ -3,10 +3,8 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>
-/// Worker → coordinator: what is this job? Answered by <see cref="JobDescription"/>.
-/// </summary>
-public sealed record AskJob : Message;
+/// <summary>Worker → coordinator: what is this job?</summary>
+public sealed record AskJob : Message, IRequest<JobDescription>;
 
 /// <summary>Coordinator → worker: the description of the job.</summary>
 /// <param name="Splits">The input, M splits.</param>
@@ -47,27 +45,21 @@ public sealed record RunReduce(int Reduce, int Attempt) : Message;
 /// <summary>Coordinator → worker: the job is over, so you may exit.</summary>
 public sealed record JobIsDone : Message;
 
-/// <summary>
-/// Worker → coordinator: the map task's segments are on my disk. Answered by <see cref="Noted"/>.
-/// </summary>
-public sealed record MapFinished(int Map, int Attempt, long Session) : Message;
+/// <summary>Worker → coordinator: the map task's segments are on my disk.</summary>
+public sealed record MapFinished(int Map, int Attempt, long Session) : Message, IRequest<Noted>;
 
 /// <summary>
 /// Worker → coordinator: my reduce task has all its input, and no longer needs the map outputs.
 /// </summary>
 public sealed record ReduceHasInput(int Reduce, int Attempt, long Session) : Message;
 
-/// <summary>
-/// Worker → coordinator: the reduce task's output file is in place. Answered by
-/// <see cref="Noted"/>.
-/// </summary>
-public sealed record ReduceFinished(int Reduce, int Attempt, long Session) : Message;
+/// <summary>Worker → coordinator: the reduce task's output file is in place.</summary>
+public sealed record ReduceFinished(int Reduce, int Attempt, long Session) : Message, IRequest<Noted>;
 
 /// <summary>
-/// Worker → coordinator: the task failed, for example because the job's function threw. Answered by
-/// <see cref="Noted"/>.
+/// Worker → coordinator: the task failed, for example because the job's function threw.
 /// </summary>
-public sealed record TaskFailed(TaskKind Kind, int Task, string Reason) : Message;
+public sealed record TaskFailed(TaskKind Kind, int Task, string Reason) : Message, IRequest<Noted>;
 
 /// <summary>Coordinator → worker: I acknowledge your report.</summary>
 public sealed record Noted : Message;
@@ -75,7 +67,7 @@ public sealed record Noted : Message;
 /// <summary>
 /// Worker → coordinator: send me your list of finished maps, from the given index on.
 /// </summary>
-public sealed record AskMapOutputs(int From) : Message;
+public sealed record AskMapOutputs(int From) : Message, IRequest<MapOutputs>;
 
 /// <summary>Coordinator → worker: the answer to <see cref="AskMapOutputs"/>.</summary>
 /// <param name="Outputs">The finished maps from the requested index on.</param>
@@ -84,10 +76,8 @@ public sealed record MapOutputs(IReadOnlyList<MapOutput> Outputs) : Message;
 /// <summary>The worker process that holds a finished map task's segments.</summary>
 public readonly record struct MapOutput(int Map, NodeId Worker, long Session);
 
-/// <summary>
-/// Worker → worker: give me segment r of your map m. Answered by <see cref="FetchedSegment"/>.
-/// </summary>
-public sealed record FetchSegment(int Map, int Reduce, long Session) : Message;
+/// <summary>Worker → worker: give me segment r of your map m.</summary>
+public sealed record FetchSegment(int Map, int Reduce, long Session) : Message, IRequest<FetchedSegment>;
 
 /// <summary>
 /// Worker → worker: the requested segment, or no bytes if the sender does not have it (any more).

@@ -88,7 +88,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
         var versionOffset = random.Pick([-1, 0, 0, 1]);
         var version = Math.Max(0, ReadModel(key).Version + versionOffset);
         var put = new PutVersion(key, random.Pick(["", "a", "b"]), version);
-        var request = random.Pick<Message>([put, new GetVersion(key)]);
+        var request = random.Pick<IRequest<VersionReply>>([put, new GetVersion(key)]);
         var (reply, _) = await ((LockClient)client).CallServer(request);
         return $"{reply.Result}";
     }

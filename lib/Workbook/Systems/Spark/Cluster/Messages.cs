@@ -22,16 +22,15 @@ internal sealed record Heartbeat(long Session) : Message;
 /// </summary>
 internal sealed record StartOver(long Session) : Message;
 
-/// <summary>
-/// Driver → worker: run this. Answered by <see cref="Launched"/>, and sent again until it is.
-/// </summary>
+/// <summary>Driver → worker: run this. It is sent again until the worker answers.</summary>
 /// <param name="Attempt">A number that is unique across all attempts at all tasks.</param>
 /// <param name="Session">The worker's session that the task is meant for.</param>
 /// <param name="Job">The job's number. The worker may drop the map outputs of earlier jobs.</param>
 /// <param name="Stage">The number of the task's stage.</param>
 /// <param name="Partition">The task's partition.</param>
 [InProcess]
-internal sealed record LaunchTask(long Attempt, long Session, int Job, int Stage, int Partition) : Message
+internal sealed record LaunchTask(long Attempt, long Session, int Job, int Stage, int Partition)
+    : Message, IRequest<Launched>
 {
     internal required StageTask Task { get; init; }
 
@@ -45,11 +44,9 @@ internal sealed record LaunchTask(long Attempt, long Session, int Job, int Stage
 /// <summary>Worker → driver: acknowledges a <see cref="LaunchTask"/>.</summary>
 internal sealed record Launched : Message;
 
-/// <summary>
-/// Worker → worker: send me the outputs of these map tasks. Answered by <see cref="Blocks"/>.
-/// </summary>
+/// <summary>Worker → worker: send me the outputs of these map tasks.</summary>
 [InProcess]
-internal sealed record FetchBlocks(int Shuffle, IReadOnlyList<int> Maps) : Message
+internal sealed record FetchBlocks(int Shuffle, IReadOnlyList<int> Maps) : Message, IRequest<Blocks>
 {
     internal required WideDependency Dependency { get; init; }
 }
@@ -61,11 +58,9 @@ internal sealed record Blocks(int Shuffle) : Message
     internal required IReadOnlyList<MapOutput?> Outputs { get; init; }
 }
 
-/// <summary>
-/// Worker → worker: I need a partition that you keep. Answered by <see cref="KeptBlock"/>.
-/// </summary>
+/// <summary>Worker → worker: I need a partition that you keep.</summary>
 [InProcess]
-internal sealed record FetchKept(int Rdd, int Partition) : Message
+internal sealed record FetchKept(int Rdd, int Partition) : Message, IRequest<KeptBlock>
 {
     internal required Rdd Dataset { get; init; }
 }
@@ -78,10 +73,9 @@ internal sealed record KeptBlock(int Rdd, int Partition, bool IsOnDisk) : Messag
 }
 
 /// <summary>
-/// Worker → driver: the outcome of an attempt. The worker repeats it until it gets
-/// <see cref="Noted"/>.
+/// Worker → driver: the outcome of an attempt. The worker repeats it until the driver answers.
 /// </summary>
-internal abstract record Report(long Attempt) : Message
+internal abstract record Report(long Attempt) : Message, IRequest<Noted>
 {
     /// <summary>The workers that did not answer this task's fetches.</summary>
     internal IReadOnlyList<string> SilentWorkers { get; init; } = [];

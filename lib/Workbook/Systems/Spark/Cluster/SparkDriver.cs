@@ -328,7 +328,7 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outpu
             var retries = new AttemptGroup();
             while (_runningAttempts.ContainsKey(attempt.Number))
             {
-                var reply = await Call<Launched>(worker.Name, launch, Options.RpcTimeout, retries);
+                var reply = await Call(worker.Name, launch, Options.RpcTimeout, retries);
                 if (reply is not null) return;
 
                 // A worker that acknowledges no launch is lost, even if its heartbeats arrive.

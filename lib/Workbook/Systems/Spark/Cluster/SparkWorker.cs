@@ -122,7 +122,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
         var retries = new AttemptGroup();
         while (_session == launch.Session)
         {
-            var reply = await Call<Noted>(Driver, report, Options.RpcTimeout, retries);
+            var reply = await Call(Driver, report, Options.RpcTimeout, retries);
             if (reply is not null) return;
         }
     }
@@ -228,7 +228,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
             if (isRemote)
             {
                 var request = new FetchKept(input.Rdd.Id, input.Partition) { Dataset = input.Rdd };
-                var reply = await CallWorker<KeptBlock>(holder, request, silentWorkers);
+                var reply = await CallWorker(holder, request, silentWorkers);
                 if (reply?.Block is { } block) copy = (block, reply.IsOnDisk);
             }
             else
@@ -283,17 +283,17 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOpti
         if (holder == Self.Name) return [.. maps.Select(map => FindMapOutput(shuffle, map))];
 
         var request = new FetchBlocks(shuffle.Shuffle, maps) { Dependency = shuffle };
-        var reply = await CallWorker<Blocks>(holder, request, silentWorkers);
+        var reply = await CallWorker(holder, request, silentWorkers);
         return reply?.Outputs;
     }
 
-    private async Task<TReply?> CallWorker<TReply>(string worker, Message request, HashSet<string> silentWorkers)
-        where TReply : Message
+    private async Task<TReply?> CallWorker<TReply>(
+        string worker, IRequest<TReply> request, HashSet<string> silentWorkers) where TReply : Message
     {
         var retries = new AttemptGroup();
         for (var attempt = 0; attempt < MaxFetchAttempts && !silentWorkers.Contains(worker); attempt++)
         {
-            var reply = await Call<TReply>(worker, request, Options.RpcTimeout, retries);
+            var reply = await Call(worker, request, Options.RpcTimeout, retries);
             if (reply is not null) return reply;
         }
 

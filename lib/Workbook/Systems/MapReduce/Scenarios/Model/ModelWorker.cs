@@ -61,7 +61,7 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
         var outputBytes = Workload.SplitBytes * Workload.IntermediateRatio;
         var writtenAt = machines.QueueDiskAccess(Machine, outputBytes, seeks: 1, Machine.Slowness);
         await SleepUntil(writtenAt);
-        await CallCoordinator<Noted>(new MapFinished(order.Map, order.Attempt, Session));
+        await CallCoordinator(new MapFinished(order.Map, order.Attempt, Session));
     }
 
     protected override async Task Reduce(RunReduce order)
@@ -73,7 +73,7 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
         var bytes = Workload.SegmentBytes * Workload.Maps;
         await UseCpu(Workload.ReduceSecondsPerMegabyte * bytes / 1e6);
         await WriteOutput(bytes * Workload.OutputRatio);
-        await CallCoordinator<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
+        await CallCoordinator(new ReduceFinished(order.Reduce, order.Attempt, Session));
     }
 
     /// <summary>The shuffle. Returns false if the worker has left the job.</summary>
@@ -90,7 +90,7 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
         {
             if (outputLists.Count == 0)
             {
-                var reply = await CallCoordinator<MapOutputs>(new AskMapOutputs(listedCount));
+                var reply = await CallCoordinator(new AskMapOutputs(listedCount));
                 if (reply is null) return false;
                 listedCount += reply.Outputs.Count;
                 if (reply.Outputs.Count > 0) outputLists.Enqueue(ToArraySegment(reply.Outputs));
