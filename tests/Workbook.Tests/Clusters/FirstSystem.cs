@@ -7,7 +7,7 @@ namespace Workbook.Tests.Clusters.FirstSystem;
 #pragma warning disable CS1591, SA1649 // The page that shows this code explains it.
 
 // messages
-public sealed record Copy(KeyValueRequest Request) : Message;
+public sealed record Copy(KeyValueRequest Request) : Message, IRequest<KeyValueReply>;
 
 // server
 public sealed class PairServer(NodeId? backup, PairRules rules) : Process
@@ -29,7 +29,7 @@ public sealed class PairServer(NodeId? backup, PairRules rules) : Process
         _isPrimary = true;
         await earlier; // Both servers must apply the requests in the same order.
         if (!rules.CopyFirst) client.Reply(ApplyOnce(request));
-        if (backup is { } other) await CallWithRetry<KeyValueReply>(other, new Copy(request), 50.Milliseconds());
+        if (backup is { } other) await CallWithRetry(other, new Copy(request), 50.Milliseconds());
         client.Reply(ApplyOnce(request));
     }
 
