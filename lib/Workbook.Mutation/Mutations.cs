@@ -91,6 +91,7 @@ internal static class Mutations
         InvocationExpressionSyntax { Expression: IdentifierNameSyntax name } =>
             name.Identifier.Text is "Assert" or "AssertInvariant" or "Obeys" or "Note" or "RecordEvent",
         MethodDeclarationSyntax method => method.Identifier.Text is "ToString" or "ToMimeBundle",
+        PropertyDeclarationSyntax property => property.Identifier.Text is "AreAllRulesOn",
         InterpolatedStringExpressionSyntax => true,
         IfStatementSyntax { Else: null } guard =>
             guard.Statement.ToString().StartsWith("throw new Argument", StringComparison.Ordinal)
