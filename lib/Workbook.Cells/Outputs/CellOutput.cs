@@ -6,7 +6,7 @@ namespace Workbook.Cells;
 [JsonDerivedType(typeof(StreamOutput), "stream")]
 [JsonDerivedType(typeof(DisplayOutput), "display")]
 [JsonDerivedType(typeof(ErrorOutput), "error")]
-public abstract record CellOutput;
+public closed record CellOutput;
 
 /// <summary>
 /// Text written to the console. Consecutive writes to the same stream are joined.

@@ -1,7 +1,7 @@
 namespace Workbook.Cells;
 
 /// <summary>One thing that a cell showed.</summary>
-public abstract record OutputBlock;
+public closed record OutputBlock;
 
 /// <summary>Text as a console shows it.</summary>
 /// <param name="Kind"><c>value</c>, <c>console</c> or <c>console-error</c>.</param>

@@ -23,7 +23,6 @@ internal static class OutputHtml
             $"""<div class="output rich"><img src="{Encode(image.Source)}" alt="{Encode(image.AltText)}"></div>""",
         FigureOutput figure => RenderFigure(figure),
         FailureOutput failure => RenderFailure(failure),
-        _ => throw new ArgumentException($"There is no way to show a block of type {output.GetType().Name}."),
     };
 
     private static string RenderLines(LinesOutput output)

@@ -37,7 +37,6 @@ internal sealed partial class OutputReader(
             error.Name,
             AnsiText.ToHtml(Truncate(error.Message).Text),
             AnsiText.ToHtmlLines(Truncate(error.Trace).Text)),
-        _ => throw new ArgumentException($"There is no way to show an output of type {output.GetType().Name}."),
     };
 
     private OutputBlock Read(IReadOnlyDictionary<string, string> data)

@@ -6,16 +6,8 @@ using Workbook.Kernel.Running.Packages;
 namespace Workbook.Kernel.Running;
 
 /// <summary>A request to a cell process: one JSON object per line.</summary>
-[JsonPolymorphic(TypeDiscriminatorPropertyName = "ask")]
-[JsonDerivedType(typeof(NotebookSettings), "start")]
-[JsonDerivedType(typeof(RunCell), "run")]
-[JsonDerivedType(typeof(InterruptCell), "interrupt")]
-[JsonDerivedType(typeof(GiveLine), "line")]
-[JsonDerivedType(typeof(AskAboutDraft), "draft")]
-[JsonDerivedType(typeof(CompleteCode), "complete")]
-[JsonDerivedType(typeof(ExplainCode), "explain")]
-[JsonDerivedType(typeof(CheckCompleteness), "judge")]
-internal abstract record HostRequest;
+[JsonPolymorphic(InferClosedTypePolymorphism = true)]
+internal closed record HostRequest;
 
 /// <summary>The first request: where the notebook lives and how much it may show.</summary>
 internal sealed record NotebookSettings(
@@ -65,37 +57,17 @@ internal sealed record ExplainCode(string Source, int Position) : HostRequest;
 internal sealed record CheckCompleteness(string Source) : HostRequest;
 
 /// <summary>A report from a cell process.</summary>
-[JsonPolymorphic(TypeDiscriminatorPropertyName = "tell")]
-[JsonDerivedType(typeof(Ready), "ready")]
-[JsonDerivedType(typeof(Printed), "printed")]
-[JsonDerivedType(typeof(TextDropped), "dropped")]
-[JsonDerivedType(typeof(ValuesWithheld), "withheld")]
-[JsonDerivedType(typeof(Shown), "shown")]
-[JsonDerivedType(typeof(ValueUpdated), "again")]
-[JsonDerivedType(typeof(ProgressChanged), "progress")]
-[JsonDerivedType(typeof(WorkFailed), "work failed")]
-[JsonDerivedType(typeof(LineWanted), "line wanted")]
-[JsonDerivedType(typeof(CellEnded), "ended")]
-[JsonDerivedType(typeof(CodeCompleted), "completed")]
-[JsonDerivedType(typeof(SignaturesFound), "signatures")]
-[JsonDerivedType(typeof(DefinitionFound), "definition")]
-[JsonDerivedType(typeof(ErrorsFound), "errors")]
-[JsonDerivedType(typeof(SkeletonMade), "skeleton")]
-[JsonDerivedType(typeof(CodeExplained), "explained")]
-[JsonDerivedType(typeof(CompletenessChecked), "judged")]
-[JsonDerivedType(typeof(NoAnswer), "no answer")]
-[JsonDerivedType(typeof(ProcessExits), "exits")]
-[JsonDerivedType(typeof(ProcessFails), "fails")]
-internal abstract record HostReport;
+[JsonPolymorphic(InferClosedTypePolymorphism = true)]
+internal closed record HostReport;
 
 /// <summary>The report with which a cell process ends its work on a request.</summary>
-internal abstract record HostAnswer : HostReport;
+internal closed record HostAnswer : HostReport;
 
 /// <summary>The compiler is warm; the first cell may come.</summary>
 internal sealed record Ready : HostAnswer;
 
 /// <summary>A report from a cell, or from work that it has started.</summary>
-internal abstract record CellReport : HostReport
+internal closed record CellReport : HostReport
 {
     /// <summary>The cell's <see cref="RunCell.Id"/>; null for native code and programs.</summary>
     public int? Cell { get; init; }
