@@ -1,4 +1,4 @@
-// After `npm install solc@0.8.37`, `node compile.js` writes compiled.txt, a line a contract: name, functions, what deploys it, its program.
+// After `npm install solc@0.8.39`, `node compile.js` writes compiled.txt, a line a contract: name, functions, what deploys it, its program.
 const fs = require("fs"), solc = require("solc");
 const files = fs.readdirSync(".").filter(file => file.endsWith(".sol"));
 const output = JSON.parse(solc.compile(JSON.stringify({
