@@ -159,18 +159,17 @@ internal static class Archive
     }
 
     /// <summary>
-    /// Opens an entry after checking its CRC. .NET does not check it, and damaged code must not be
-    /// graded.
+    /// Opens an entry after checking its length. .NET checks the CRC only of an entry that reaches
+    /// its stated length, and code that is cut off must not be graded.
     /// </summary>
     private static Stream VerifyAndOpen(ZipArchiveEntry entry)
     {
-        if (entry.IsEncrypted) throw new InvalidDataException();
         // The caller will refuse so large an entry anyway.
         if (entry.Length > Submission.MaxNestedBytes) return entry.Open();
 
-        var checksum = new System.IO.Hashing.Crc32();
-        using (var content = entry.Open()) checksum.Append(content);
-        if (checksum.GetCurrentHashAsUInt32() != entry.Crc32) throw new InvalidDataException();
+        using var content = entry.Open();
+        var length = CopyWithLimit(content, Stream.Null, entry.Length, () => new InvalidDataException());
+        if (length < entry.Length) throw new InvalidDataException();
         return entry.Open();
     }
 
