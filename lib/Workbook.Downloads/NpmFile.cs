@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Net;
@@ -51,12 +52,18 @@ internal record NpmFile(string Package, string Version, string Path, string Sha3
     /// <summary>The address of a public copy.</summary>
     public string RemoteUrl { get; init; } = $"https://cdn.jsdelivr.net/npm/{Package}@{Version}/{Path}";
 
-    /// <summary>With these arguments, npm saves the packages in its working directory.</summary>
-    public static string[] GetPackArguments(IEnumerable<NpmFile> files) =>
-    [
-        "pack", .. files.Select(file => $"{file.Package}@{file.Version}"), "--ignore-scripts", "--silent",
-        "--fetch-retries=1", "--fetch-timeout=30000",
-    ];
+    /// <summary>The command with which npm saves the packages in a folder.</summary>
+    /// <param name="options">Further options, which override ours.</param>
+    public static ProcessStartInfo CreatePackCommand(IEnumerable<NpmFile> files, string folder, params string[] options)
+    {
+        string[] npm = OperatingSystem.IsWindows() ? ["cmd", "/c", "npm"] : ["npm"];
+        string[] command =
+        [
+            .. npm, "pack", .. files.Select(file => $"{file.Package}@{file.Version}"), "--ignore-scripts", "--silent",
+            "--fetch-retries=1", "--fetch-timeout=30000", .. options,
+        ];
+        return new(fileName: command[0], arguments: command[1..]) { WorkingDirectory = folder, CreateNoWindow = true };
+    }
 
     /// <summary>Whether the folder has this file, with the right hash.</summary>
     public bool HasValidCopyIn(string folder)

@@ -1,10 +1,9 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using CliWrap;
-using CliWrap.Buffered;
 using Wasmtime;
 using Workbook.Files;
 
@@ -15,9 +14,6 @@ internal static class GoBuild
 {
     /// <summary>The first Go that can export a function from WebAssembly.</summary>
     private static readonly Version OldestGo = new(1, 24);
-
-    /// <summary>A process that a signal ends exits with this plus the signal's number.</summary>
-    private const int SignalExitCodeBase = 128;
 
     private static readonly string[] RaftSubfolders = ["", "raft1", "raft", "src/raft1", "src/raft"];
 
@@ -124,26 +120,27 @@ internal static class GoBuild
 
     private static string RunGo(string folder, bool isForWasm, params string[] arguments)
     {
-        var environment = new Dictionary<string, string?>
+        var command = new ProcessStartInfo("go", arguments)
         {
-            ["GOOS"] = isForWasm ? "wasip1" : null,
-            ["GOARCH"] = isForWasm ? "wasm" : null,
-            ["GOFLAGS"] = arguments is ["version"] ? null : "-trimpath -buildvcs=false -mod=mod",
-            ["GO111MODULE"] = "on",
-            ["GOWORK"] = "off",
-            ["CGO_ENABLED"] = "0",
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            StandardErrorEncoding = Encoding.UTF8,
+            Environment =
+            {
+                ["GOOS"] = isForWasm ? "wasip1" : null,
+                ["GOARCH"] = isForWasm ? "wasm" : null,
+                ["GOFLAGS"] = arguments is ["version"] ? null : "-trimpath -buildvcs=false -mod=mod",
+                ["GO111MODULE"] = "on",
+                ["GOWORK"] = "off",
+                ["CGO_ENABLED"] = "0",
+            },
         };
-        var command = new Command("go")
-            .WithArguments(arguments)
-            .WithWorkingDirectory(folder)
-            .WithEnvironmentVariables(environment)
-            .WithValidation(CommandResultValidation.None);
-
         try
         {
-            var result = command.ExecuteBufferedAsync(Encoding.UTF8).GetAwaiter().GetResult();
-            if (result.IsSuccess) return result.StandardOutput;
-            if (result.ExitCode > SignalExitCodeBase || result.StandardError is "")
+            var result = Process.RunAndCaptureText(command);
+            if (result.ExitStatus.ExitCode == 0) return result.StandardOutput;
+            if (result.ExitStatus.Signal is not null || result.StandardError is "")
                 throw new BadInputException("Go was stopped before it had finished, so run the command again.");
 
             // The copy has other folders and columns than the student's files.

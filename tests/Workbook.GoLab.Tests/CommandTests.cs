@@ -1,16 +1,15 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
-using CliWrap;
-using CliWrap.Buffered;
 using Workbook.Tests.Conventions;
 
 namespace Workbook.GoLab.Tests;
 
 public sealed class CommandTests(Sample sample)
 {
-    private static Command Dotnet => new(Path.GetFullPath(Path.Combine(
-        RuntimeEnvironment.GetRuntimeDirectory(), "../../..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet")));
+    private static string Dotnet => Path.GetFullPath(Path.Combine(
+        RuntimeEnvironment.GetRuntimeDirectory(), "../../..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
 
     [Fact]
     public async Task The_printed_command_repeats_a_run_with_stalls_in_another_process()
@@ -22,11 +21,11 @@ public sealed class CommandTests(Sample sample)
         File.Delete(file);
 
         var again = await Run(OperatingSystem.IsWindows()
-            ? new Command("cmd").WithArguments($"/c {repeat}")
-            : new Command("sh").WithArguments(["-c", repeat]));
+            ? new ProcessStartInfo("cmd", $"/c {repeat}")
+            : new ProcessStartInfo("sh", ["-c", repeat]));
 
         // A replay has every message and every change of a field, each with its time.
-        Assert.Equal((GoCommand.Failed, output), (again.ExitCode, again.StandardOutput));
+        Assert.Equal((GoCommand.Failed, output), (again.ExitCode, again.Output));
         Assert.Equal(replay, File.ReadAllText(file));
         Assert.Contains("\"votedFor\"", replay);
         Assert.Contains("prints: I lead term", replay);
@@ -43,22 +42,22 @@ public sealed class CommandTests(Sample sample)
         await Succeed("tool", "install", "Workbook.GoLab", "--tool-path", "tool", "--source", "packages");
 
         var searchPath = Path.Combine(folder, "tool") + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH");
-        var run = await Run(new Command(Path.Combine(folder, "tool", "workbook-go"))
-            .WithEnvironmentVariables(variables => variables
-                .Set("PATH", searchPath)
-                .Set("DOTNET_ROOT", Path.GetDirectoryName(Dotnet.TargetFilePath)))
-            .WithArguments([sample.Folder, "--cache", sample.Cache, "--test", "TestBasicAgree", "--seed", "0"]));
+        string[] options = [sample.Folder, "--cache", sample.Cache, "--test", "TestBasicAgree", "--seed", "0"];
+        var run = await Run(new(Path.Combine(folder, "tool", "workbook-go"), options)
+        {
+            Environment = { ["PATH"] = searchPath, ["DOTNET_ROOT"] = Path.GetDirectoryName(Dotnet) },
+        });
 
-        Assert.True(run.IsSuccess, run.StandardOutput + run.StandardError);
-        Assert.DoesNotContain("Repeat: dotnet", run.StandardOutput);
+        Assert.True(run.ExitCode == 0, run.Output + run.Errors);
+        Assert.DoesNotContain("Repeat: dotnet", run.Output);
 
         // On macOS, the temporary folder lies behind a link, so the program prints its whole path.
-        if (OperatingSystem.IsLinux()) Assert.Contains("Repeat: workbook-go ", run.StandardOutput);
+        if (OperatingSystem.IsLinux()) Assert.Contains("Repeat: workbook-go ", run.Output);
 
         async Task Succeed(params string[] arguments)
         {
-            var result = await Run(Dotnet.WithArguments(arguments).WithWorkingDirectory(folder));
-            Assert.True(result.IsSuccess, result.StandardOutput + result.StandardError);
+            var result = await Run(new(Dotnet, arguments) { WorkingDirectory = folder });
+            Assert.True(result.ExitCode == 0, result.Output + result.Errors);
         }
     }
 
@@ -74,10 +73,12 @@ public sealed class CommandTests(Sample sample)
     [Fact]
     public async Task Without_Go_one_sentence_says_where_to_get_it()
     {
-        var run = await Run(Dotnet.WithArguments([typeof(GoCommand).Assembly.Location, sample.Folder])
-            .WithEnvironmentVariables(variables => variables.Set("PATH", sample.NewFolder())));
+        var run = await Run(new(Dotnet, [typeof(GoCommand).Assembly.Location, sample.Folder])
+        {
+            Environment = { ["PATH"] = sample.NewFolder() },
+        });
 
-        AssertRefused("not on your PATH: install Go 1.24", (run.ExitCode, run.StandardOutput, run.StandardError));
+        AssertRefused("not on your PATH: install Go 1.24", run);
     }
 
     [Fact]
@@ -138,7 +139,11 @@ public sealed class CommandTests(Sample sample)
         Assert.Equal(GoCommand.BadInput, run.ExitCode);
     }
 
-    private static Task<BufferedCommandResult> Run(Command command) => command
-        .WithValidation(CommandResultValidation.None)
-        .ExecuteBufferedAsync(Encoding.UTF8, TestContext.Current.CancellationToken);
+    private static async Task<(int ExitCode, string Output, string Errors)> Run(ProcessStartInfo command)
+    {
+        command.RedirectStandardOutput = command.RedirectStandardError = true;
+        command.StandardOutputEncoding = command.StandardErrorEncoding = Encoding.UTF8;
+        var result = await Process.RunAndCaptureTextAsync(command, TestContext.Current.CancellationToken);
+        return (result.ExitStatus.ExitCode, result.StandardOutput, result.StandardError);
+    }
 }

@@ -121,18 +121,15 @@ public static class TrialProgram
                 "build", "server.cs", "-c", "Release", "-v", "q", "-p:OutDir=out/", "-p:PublishAot=false",
                 "--disable-build-servers",
             ];
-            using var build = OsProcess.Start(new ProcessStartInfo(Find("dotnet"), arguments)
+            var build = await OsProcess.RunAndCaptureTextAsync(new ProcessStartInfo(Find("dotnet"), arguments)
             {
                 WorkingDirectory = workFolder,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
-            })!;
-            var outputs = await Task.WhenAll(
-                build.StandardOutput.ReadToEndAsync(), build.StandardError.ReadToEndAsync());
-            await build.WaitForExitAsync();
+            });
 
-            var errors = string.Concat(outputs).Replace($"{workFolder}/", "").Trim();
-            if (build.ExitCode != 0) throw new TrialException($"The program does not compile:\n{errors}");
+            var errors = (build.StandardOutput + build.StandardError).Replace($"{workFolder}/", "").Trim();
+            if (build.ExitStatus.ExitCode != 0) throw new TrialException($"The program does not compile:\n{errors}");
             BusyFiles.MoveFolder(Path.Combine(workFolder, "out"), folder);
         }
         catch (IOException) when (Directory.Exists(folder))

@@ -1,5 +1,5 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
-using CliWrap;
 
 namespace Workbook.Kernel.Running;
 
@@ -9,7 +9,7 @@ namespace Workbook.Kernel.Running;
 /// </summary>
 internal static class DotNet
 {
-    private static readonly Dictionary<string, string?> Settings = new()
+    private static readonly Dictionary<string, string> Settings = new()
     {
         ["DOTNET_CLI_UI_LANGUAGE"] = "en",
         ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
@@ -36,10 +36,15 @@ internal static class DotNet
     /// One of the SDK's commands: quiet, in English, and quick to notice that there is no network.
     /// It leaves no MSBuild node behind, which would hold memory and our pipes for ten minutes.
     /// </summary>
-    internal static Command CreateCommand(string folder, params IEnumerable<string> arguments) => new Command(Path)
-        .WithArguments([.. arguments, "-nodeReuse:false", "-v:quiet", "-nologo"])
-        .WithWorkingDirectory(folder)
-        .WithEnvironmentVariables(Settings);
+    internal static ProcessStartInfo CreateCommand(string folder, params IEnumerable<string> arguments)
+    {
+        var command = new ProcessStartInfo(Path, [.. arguments, "-nodeReuse:false", "-v:quiet", "-nologo"])
+        {
+            WorkingDirectory = folder,
+        };
+        foreach (var (name, value) in Settings) command.Environment[name] = value;
+        return command;
+    }
 
     /// <summary>
     /// An argument that sets a property of MSBuild. Unescaped, a comma or a semicolon would end the

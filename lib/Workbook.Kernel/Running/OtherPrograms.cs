@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using CliWrap;
-using CliWrap.Buffered;
 
 namespace Workbook.Kernel.Running;
 
@@ -14,24 +12,30 @@ internal static class OtherPrograms
     /// </summary>
     /// <returns>Its output and exit code; null when it took too long.</returns>
     /// <exception cref="System.ComponentModel.Win32Exception">It can't be started.</exception>
-    internal static async Task<BufferedCommandResult?> RunAsync(
-        this Command command, TimeSpan timeout, CancellationToken stop)
+    internal static async Task<ProcessTextOutput?> RunAsync(
+        this ProcessStartInfo command, TimeSpan timeout, CancellationToken stop)
     {
+        using var emptyInput = File.OpenNullHandle();
+        if (!command.RedirectStandardInput) command.StandardInputHandle = emptyInput;
+        command.RedirectStandardOutput = command.RedirectStandardError = true;
+        command.StandardOutputEncoding = command.StandardErrorEncoding = Encoding.UTF8;
+        command.CreateNoWindow = true;
+        // Only on Windows does this also end the programs that the program starts.
+        if (OperatingSystem.IsWindows()) command.KillOnParentExit = true;
+
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(timeout);
-        var output = new StringBuilder();
-        var errors = new StringBuilder();
+        // Process.RunAndCaptureTextAsync would kill only the program, and leave its children.
+        using var process = Process.Start(command)!;
         try
         {
-            var result = await command.WithValidation(CommandResultValidation.None)
-                .WithStandardOutputPipe(AlsoInto(output, command.StandardOutputPipe))
-                .WithStandardErrorPipe(AlsoInto(errors, command.StandardErrorPipe))
-                .ExecuteAsync(TieOnWindows, configureProcess: null, limit.Token, CancellationToken.None);
-            return new(result.ExitCode, result.StartTime, result.ExitTime, $"{output}", $"{errors}");
+            var (output, errors) = await process.ReadAllTextAsync(limit.Token);
+            return new(await process.WaitForExitStatusAsync(limit.Token), output, errors, process.Id);
         }
-        // CliWrap throws a TimeoutException when a killed program takes seconds to end.
-        catch (Exception error) when (error is OperationCanceledException or TimeoutException)
+        catch (OperationCanceledException)
         {
+            ProcessTree.KillTree(process);
+            process.WaitForExit(TimeSpan.FromSeconds(3));
             stop.ThrowIfCancellationRequested();
             return null;
         }
@@ -41,7 +45,7 @@ internal static class OtherPrograms
     /// Makes a program end when we do, even by <c>kill -9</c>: a shell watches its own input, which
     /// the system then closes. On Windows, <see cref="RunAsync"/> sees to that.
     /// </summary>
-    internal static Command TieToThisProcess(this Command command)
+    internal static ProcessStartInfo TieToThisProcess(this ProcessStartInfo command)
     {
         // The script starts the program, and a watcher that reads our pipe (descriptor 3). When the
         // pipe closes, `end` freezes the program, ends its children in the same way, and kills it.
@@ -56,19 +60,10 @@ internal static class OtherPrograms
             """;
         if (OperatingSystem.IsWindows()) return command;
 
-        string[] shellArguments = ["-c", script, "sh", command.TargetFilePath];
-        var inputThatStaysOpen = PipeSource.Create((_, stop) => Task.Delay(Timeout.Infinite, stop));
-        return command.WithTargetFile("/bin/sh")
-            .WithArguments(arguments => arguments.Add(shellArguments).Add(command.Arguments, escape: false))
-            .WithStandardInputPipe(inputThatStaysOpen);
-    }
-
-    private static PipeTarget AlsoInto(StringBuilder text, PipeTarget target) =>
-        PipeTarget.Merge(target, PipeTarget.ToStringBuilder(text, Encoding.UTF8));
-
-    /// <summary>Only on Windows does this also end the programs that the program starts.</summary>
-    private static void TieOnWindows(ProcessStartInfo program)
-    {
-        if (OperatingSystem.IsWindows()) program.KillOnParentExit = true;
+        string[] shellArguments = ["-c", script, "sh", command.FileName];
+        foreach (var (index, argument) in shellArguments.Index()) command.ArgumentList.Insert(index, argument);
+        command.FileName = "/bin/sh";
+        command.RedirectStandardInput = true;
+        return command;
     }
 }

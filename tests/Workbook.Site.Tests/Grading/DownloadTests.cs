@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
@@ -134,6 +135,11 @@ public sealed class DownloadTests : IDisposable
     {
         var flipped = Zip(("a.cs", Code));
         flipped[flipped.AsSpan().IndexOf(Code)] ^= 1;
+        // The list of entries gives the packed size at offset 20, and the flags at offset 8.
+        var shortened = Zip(("a.cs", Code));
+        shortened[shortened.AsSpan().IndexOf("PK\x01\x02"u8) + 20] -= 3;
+        var locked = Zip(("a.cs", Code));
+        locked[locked.AsSpan().IndexOf("PK\x01\x02"u8) + 8] |= 1;
         var bomb = new byte[Submission.MaxCodeBytes + 1];
         File.WriteAllBytes(PathOf("class.zip"), Zip(
             ("ada.cs", Code),
@@ -144,8 +150,10 @@ public sealed class DownloadTests : IDisposable
             ("flipped.zip", flipped),
             ("header.tgz", Tar((new string('a', 17 << 20), Code))),
             ("leaves.zip", Zip(("a.cs", Code), ("../../\e[2J\u202ea.cs", Code))),
+            ("locked.zip", locked),
             ("long.tgz", Tar((new string('a', 2000) + ".cs", Code))),
             ("rar.rar", "Rar!"u8.ToArray()),
+            ("shortened.zip", shortened),
             ("text.zip", Code)));
 
         Assert.Equal(
@@ -158,8 +166,10 @@ public sealed class DownloadTests : IDisposable
                 "flipped|||flipped.zip is damaged or has a password",
                 "header|||header.tgz is damaged or has a password",
                 "leaves|||leaves.zip has a path that leaves its folder (../../ [2J a.cs)",
+                "locked|||locked.zip is damaged or has a password",
                 "long|||long.tgz holds more than 1000 characters in a path",
                 "rar|||rar.rar is no zip or tar.gz file",
+                "shortened|||shortened.zip is damaged or has a password",
                 "text|||text.zip is damaged or has a password",
             ],
             Summary("class.zip").Split("; "));
@@ -329,7 +339,7 @@ public sealed class DownloadTests : IDisposable
     }
 
     private async Task ShellAsync(string script) => Assert.Equal(0, (await CommandLine.RunAsync(
-        CliWrap.Cli.Wrap("sh").WithArguments(["-c", script]).WithWorkingDirectory(_folder.Path))).ExitCode);
+        new ProcessStartInfo("sh", ["-c", script]) { WorkingDirectory = _folder.Path })).ExitCode);
 
     private string PathOf(string name) => Path.Combine(_folder.Path, name);
 

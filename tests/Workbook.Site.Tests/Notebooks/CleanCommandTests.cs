@@ -1,6 +1,6 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using CliWrap;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Running;
 using Workbook.Tests.Conventions;
@@ -148,8 +148,11 @@ public sealed class CleanCommandTests : IDisposable
 
         async Task<string> RunGitAsync(string folder, string arguments)
         {
-            var command = new Command("git").WithArguments(arguments);
-            var result = await CommandLine.RunAsync(command.WithWorkingDirectory(Path.Combine(_folder.Path, folder)));
+            var command = new ProcessStartInfo("git", arguments)
+            {
+                WorkingDirectory = Path.Combine(_folder.Path, folder),
+            };
+            var result = await CommandLine.RunAsync(command);
             Assert.True(result.ExitCode == 0, result.Errors);
             return result.Output;
         }

@@ -1,5 +1,4 @@
-using CliWrap;
-using CliWrap.Buffered;
+using System.Diagnostics;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -31,12 +30,11 @@ public sealed class NewCommandTests
             ["submissions.zip", "CS425-Lab 2.zip", "Lab2-Submissions/1001.ipynb", "grades/lab-2/grades.csv", ".env"];
         foreach (var file in privateFiles.Append("submissions.ipynb")) folder.Write(file, "text");
         await CommandLine.RunAsync(folder.Path, "new", ".");
-        var git = new Command("git").WithWorkingDirectory(folder.Path);
 
-        await git.WithArguments("init").ExecuteBufferedAsync();
-        var added = await git.WithArguments("add --all --verbose").ExecuteBufferedAsync();
+        await CommandLine.RunAsync(new ProcessStartInfo("git", ["-C", folder.Path, "init"]));
+        var added = await CommandLine.RunAsync(new ProcessStartInfo("git", ["-C", folder.Path, "add", "--all", "-v"]));
 
-        Assert.All(["course.yml", "submissions.ipynb"], file => Assert.Contains(file, added.StandardOutput));
-        Assert.All(privateFiles, file => Assert.DoesNotContain(file, added.StandardOutput));
+        Assert.All(["course.yml", "submissions.ipynb"], file => Assert.Contains(file, added.Output));
+        Assert.All(privateFiles, file => Assert.DoesNotContain(file, added.Output));
     }
 }

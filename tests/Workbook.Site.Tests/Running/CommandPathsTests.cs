@@ -1,4 +1,4 @@
-using CliWrap;
+using System.Diagnostics;
 using Workbook.Kernel.Files;
 using Workbook.Kernel.Notebooks;
 using Workbook.Site.Tests.Grading;
@@ -65,7 +65,7 @@ public sealed class CommandPathsTests : IDisposable
             .Select(async command =>
             {
                 string[] line = ["-c", $"dotnet exec \"$0\" {command} > /dev/full", CommandLine.Program];
-                var shell = new Command("sh").WithArguments(line).WithWorkingDirectory(_repository.Root);
+                var shell = new ProcessStartInfo("sh", line) { WorkingDirectory = _repository.Root };
                 var (exitCode, _, errors) = await CommandLine.RunAsync(shell);
                 return (exitCode, errors);
             }));
@@ -145,7 +145,7 @@ public sealed class CommandPathsTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Needs a Unix shell.");
         _repository.Write("stale.txt", "|-Wx1-| |-Wx2-| |-Rx1-|\n");
         string[] line = ["-c", "workbook() { dotnet exec \"$0\" \"$@\"; }\n" + script, CommandLine.Program];
-        var shell = new Command("sh").WithArguments(line).WithWorkingDirectory(_repository.Root);
+        var shell = new ProcessStartInfo("sh", line) { WorkingDirectory = _repository.Root };
         var (exitCode, output, errors) = await CommandLine.RunAsync(shell);
         Assert.True(exitCode == 0, output + errors);
         return output;

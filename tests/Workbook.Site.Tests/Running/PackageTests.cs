@@ -80,7 +80,7 @@ public sealed class PackageTests : IDisposable
     [InlineData("YamlDotNet", "YamlDotNet", "0.0.2", true)]
     [InlineData("Humanizer.Core", "Humanizer", "99.0.0", true)]
     [InlineData("Humanizer.Core", "Humanizer", "0.0.2", false)]
-    [InlineData("CliWrap", "CliWrap", "0.0.2", false)]
+    [InlineData("NetMQ", "NetMQ", "0.0.2", false)]
     [InlineData("System.Text.Json", "System.Text.Json", "0.0.2", false)]
     public async Task A_cell_gets_the_version_that_it_names_or_says_that_it_does_not(
         string package, string assembly, string version, bool isLoaded)

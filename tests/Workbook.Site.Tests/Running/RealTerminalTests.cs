@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Workbook.Kernel.Notebooks;
 using Workbook.Kernel.Running;
 using Workbook.Site.Tests.Pages;
@@ -99,9 +100,11 @@ public sealed class RealTerminalTests : IDisposable
     /// <summary>The test has a server of its own, without the user's settings.</summary>
     private async Task<string> RunTmuxAsync(params string[] arguments)
     {
-        var (exitCode, output, errors) = await CommandLine.RunAsync(CliWrap.Cli.Wrap("tmux")
-            .WithArguments(["-u", "-S", "./socket", "-f", "/dev/null", .. arguments])
-            .WithWorkingDirectory(_folder.Path));
+        var tmux = new ProcessStartInfo("tmux", ["-u", "-S", "./socket", "-f", "/dev/null", .. arguments])
+        {
+            WorkingDirectory = _folder.Path,
+        };
+        var (exitCode, output, errors) = await CommandLine.RunAsync(tmux);
         Assert.True(exitCode == 0, errors);
         return output;
     }

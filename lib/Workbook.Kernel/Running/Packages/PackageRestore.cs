@@ -96,7 +96,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
                     project,
                     $"it took longer than {Durations.FormatSeconds(options.RestoreTimeout)}; give a longer --timeout.");
             var output = result.StandardOutput + result.StandardError;
-            if (project.FindProblem(result.ExitCode, output) is { } problem)
+            if (project.FindProblem(result.ExitStatus.ExitCode, output) is { } problem)
                 return CreateFailure(project, problem + ".") with { IsOffline = RestoreProject.IsOffline(output) };
 
             var directives = project.Packages.Select(package => package.Text).ToList();

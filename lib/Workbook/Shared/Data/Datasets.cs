@@ -171,21 +171,12 @@ public static class Datasets
     /// </summary>
     private static void RunNpmPack(NpmFile file, string scratch)
     {
-        string[] npmCommand = OperatingSystem.IsWindows() ? ["cmd", "/c", "npm"] : ["npm"];
-        // A reader without a network should get the sample soon. These options override earlier ones.
-        string[] shortTimeout = ["--fetch-retries=0", "--fetch-timeout=4000"];
-        string[] command = [.. npmCommand, .. NpmFile.GetPackArguments([file]), .. shortTimeout];
-        var startInfo = new ProcessStartInfo(fileName: command[0], arguments: command[1..])
-        {
-            WorkingDirectory = scratch,
-            CreateNoWindow = true,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        // A reader without a network should get the sample soon.
+        var command = NpmFile.CreatePackCommand([file], scratch, "--fetch-retries=0", "--fetch-timeout=4000");
+        command.RedirectStandardInput = command.RedirectStandardOutput = command.RedirectStandardError = true;
         try
         {
-            using var npm = Process.Start(startInfo)!;
+            using var npm = Process.Start(command)!;
             using var killOnInterrupt = LongWork.Interrupt.Register(() => npm.Kill(entireProcessTree: true));
             if (!npm.WaitForExit(Timeout)) npm.Kill(entireProcessTree: true);
         }

@@ -1,4 +1,4 @@
-using CliWrap;
+using System.Diagnostics;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -24,9 +24,9 @@ internal static class HeadlessPrint
             $"--print-to-pdf={file}", address,
         ];
 
-        await CommandLine.RunAsync(new Command(SiteInBrowser.Chromium).WithArguments(arguments));
+        await CommandLine.RunAsync(new ProcessStartInfo(SiteInBrowser.Chromium, arguments));
 
-        var reader = new Command(DrivenBrowser.Installed("pdftotext")).WithArguments([file, "-"]);
+        var reader = new ProcessStartInfo(DrivenBrowser.Installed("pdftotext"), [file, "-"]);
         return (await CommandLine.RunAsync(reader)).Output;
     }
 }

@@ -94,18 +94,17 @@ public static class RealSpark
         try
         {
             using var spark = Process.Start(startInfo)!;
-            var output = spark.StandardOutput.ReadToEndAsync();
-            var log = spark.StandardError.ReadToEndAsync();
             using var progress = LongWork.ShowProgress(() => "waiting for spark-submit");
             using var killOnInterrupt = LongWork.Interrupt.Register(() => spark.Kill(entireProcessTree: true));
+            var (output, log) = spark.ReadAllText();
             spark.WaitForExit();
             LongWork.ThrowIfInterrupted();
-            if (spark.ExitCode == 0) return output.Result.Trim().Split('\n')[^1];
+            if (spark.ExitCode == 0) return output.Trim().Split('\n')[^1];
 
             // Python's errors are in the output. Java's are in the log, among many other lines.
-            var hasPythonError = output.Result.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            var hasPythonError = output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Any(line => !line.StartsWith("round ", StringComparison.Ordinal));
-            var errorText = hasPythonError ? output.Result : log.Result;
+            var errorText = hasPythonError ? output : log;
             throw new SparkException($"spark-submit failed, and said:\n{errorText.Trim()}");
         }
         catch (Win32Exception error)
