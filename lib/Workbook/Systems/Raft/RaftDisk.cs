@@ -40,6 +40,7 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
     private const int TextOffset = 17;
 
     private readonly ArrayBufferWriter<byte> _recordBuffer = new(initialCapacity: 256);
+    private bool _hasLogChanged;
 
     private enum Tag : byte
     {
@@ -64,12 +65,24 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
     {
         var record = EncodeEntry(entry);
         LogBytes += record.Length;
+        _hasLogChanged = true;
         Append(record);
     }
 
-    public void TruncateFrom(long index) => Append(EncodeRecord(Tag.Truncate, index));
+    public void TruncateFrom(long index)
+    {
+        _hasLogChanged = true;
+        Append(EncodeRecord(Tag.Truncate, index));
+    }
 
     public void Flush() => WriteOrHalt(static disk => disk.Flush());
+
+    /// <summary>Flushes only if the log has changed, so that a heartbeat costs no write.</summary>
+    public void FlushLog()
+    {
+        if (_hasLogChanged) Flush();
+        _hasLogChanged = false;
+    }
 
     /// <summary>Replaces snapshot and log in one step.</summary>
     /// <param name="state">The state that the new journal holds.</param>
@@ -81,6 +94,15 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
         var journal = EncodeJournal(state);
         if (inOneStep) RewriteAtomically(journal);
         else WriteInPlace(journal);
+    }
+
+    /// <summary>Reads the state. An empty disk first gets the initial state, if any.</summary>
+    public RaftState ReadOrCreate(RaftState? initial)
+    {
+        var state = Read();
+        if (initial is null || state is not { CurrentTerm: 0, Log.LastIndex: 0 }) return state;
+        Replace(initial, inOneStep: true);
+        return Read();
     }
 
     public RaftState Read()

@@ -29,12 +29,6 @@ public sealed class RaftLog
     /// <summary>The term of the last entry; 0 when there was never one.</summary>
     public long LastTerm => _entries.Count > 0 ? _entries[^1].Term : SnapshotTerm;
 
-    /// <summary>
-    /// The number of times that entries were removed from the end. When it changes, a checker
-    /// compares the whole log again.
-    /// </summary>
-    public int Rewrites { get; private set; }
-
     /// <summary>The entries after the snapshot, starting at <see cref="FirstIndex"/>.</summary>
     public IReadOnlyList<LogEntry> Entries => _entries;
 
@@ -126,4 +120,10 @@ public sealed class RaftLog
 
         return text.ToString();
     }
+
+    /// <summary>
+    /// The number of times that entries were removed from the end. When it changes, a checker
+    /// compares the whole log again.
+    /// </summary>
+    public int Rewrites { get; private set; }
 }

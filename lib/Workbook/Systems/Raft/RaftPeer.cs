@@ -158,7 +158,7 @@ public abstract class ReplicatedService : Process
     /// Whether the Raft underneath is the library's own, with all rules. Only then may a service
     /// assert that the log behaves correctly. A reader's Raft is judged by the lab's tests instead.
     /// </summary>
-    private protected bool HasSoundLog => Raft is OneDisk or RaftServer { HasAllRules: true };
+    private protected bool HasSoundLog => Raft is OneDisk || (Raft is RaftServer raft && raft.Rules.IsPaperOrAll());
 
     /// <summary>Executes a committed command.</summary>
     protected internal abstract void Applied(long index, string command);

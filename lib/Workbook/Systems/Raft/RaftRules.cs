@@ -134,6 +134,9 @@ public sealed partial record RaftRules
     /// </summary>
     public bool ConflictTermBackup { get; init; } = true;
 
+    /// <summary>Whether no rule of the paper is off. The assertions hold only then.</summary>
+    internal bool IsPaperOrAll() => this == All || this == Paper;
+
     /// <summary>These rules without the additions to Figure 2's elections.</summary>
     internal RaftRules AsInFigure2() =>
         this with { DenyVotesWhileLeaderIsHeard = false, NoOpAtTermStart = false, CheckQuorum = false };

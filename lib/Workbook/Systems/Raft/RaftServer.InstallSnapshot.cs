@@ -1,14 +1,24 @@
+using System.Text;
 using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>Snapshots, and the InstallSnapshot RPC (§7). A snapshot travels in one piece.</summary>
+/// <summary>Snapshots, and the InstallSnapshot RPC (§7, Figure 13).</summary>
 /// <remarks>
 /// The service hands Raft its state as of some applied entry, and Raft discards the log up to
 /// there. If a follower needs a discarded entry, the leader sends the snapshot instead.
 /// </remarks>
 public sealed partial class RaftServer
 {
+    /// <summary>The service's state at <c>Log.SnapshotIndex</c>; null while that is 0.</summary>
+    private string? _snapshot;
+
+    /// <summary>The group as of the snapshot; empty without a snapshot.</summary>
+    private string _snapshotConfiguration = "";
+
+    /// <inheritdoc/>
+    public override long SnapshotBytes => _snapshot is null ? 0 : Encoding.UTF8.GetByteCount(_snapshot);
+
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The index is not applied yet.</exception>
     public override void Snapshot(long index, string state)
@@ -17,7 +27,7 @@ public sealed partial class RaftServer
             throw new ArgumentException(
                 $"{Self} has applied entries up to {LastApplied} only; a snapshot up to {index} is too far ahead.");
         if (index <= Log.SnapshotIndex) return;
-        CompactLog(index, Log.TermAt(index)!.Value, state, ConfigurationAt(index));
+        CompactLog(index, Log.TermAt(index)!.Value, state, ConfigurationAt(index).ToString());
         Note(new SnapshotTaken(index));
     }
 
@@ -30,6 +40,7 @@ public sealed partial class RaftServer
 
     private void Receive(InstallSnapshot request, Sender from)
     {
+        // 1. Refuse a leader of an earlier term.
         if (request.Term < CurrentTerm)
         {
             from.Reply(new InstallSnapshotReply(CurrentTerm, LastIncludedIndex: 0));
@@ -37,27 +48,27 @@ public sealed partial class RaftServer
         }
 
         FollowLeader(request.Term, request.LeaderId);
-        if (!Rules.IgnoreOldSnapshots || request.LastIncludedIndex > CommitIndex)
+
+        // Steps 2 to 4 collect the chunks, but our snapshot comes in one piece.
+        if (IsNewSnapshot(request))
         {
-            if (HasAllRules) Assert(request.LastIncludedIndex > LastApplied);
+            // 5. to 7. Save the snapshot, and discard the log. If the log has the snapshot's last
+            // entry, the entries after that one stay.
+            AssertInvariant(request.LastIncludedIndex > LastApplied);
             CompactLog(request.LastIncludedIndex, request.LastIncludedTerm, request.Data, request.Configuration);
-            LastApplied = request.LastIncludedIndex;
-            CommitIndex = request.LastIncludedIndex;
-            AdoptConfiguration(FindLatestConfiguration());
             Note(new SnapshotInstalled(request.LastIncludedIndex));
-            ApplySnapshot(request.LastIncludedIndex, request.Data);
+
+            // 8. Reset the state machine from the snapshot, and load its configuration.
+            ResetStateMachine();
         }
 
         from.Reply(new InstallSnapshotReply(CurrentTerm, request.LastIncludedIndex, request.Round));
     }
 
-    private void Receive(InstallSnapshotReply reply, NodeId from)
+    private bool IsNewSnapshot(InstallSnapshot request)
     {
-        AdoptTermIfLater(reply.Term);
-        if (Role != Role.Leader || FollowerOf(from) is not { } follower) return;
-        if (Rules.IgnoreOldReplies && reply.Term != CurrentTerm) return;
-        RecordReply(follower, reply.Round);
-        AdvanceMatchIndex(follower, reply.LastIncludedIndex);
+        if (!Rules.IgnoreOldSnapshots) return true;
+        return request.LastIncludedIndex > CommitIndex;
     }
 
     private void CompactLog(long index, long term, string state, string configuration)
@@ -69,17 +80,21 @@ public sealed partial class RaftServer
             new RaftState(CurrentTerm, VotedFor, Log, _snapshot, _snapshotConfiguration), Rules.PersistSnapshotWithLog);
     }
 
-    /// <summary>
-    /// The group as of that index: from the log, or else from the snapshot, or else the initial
-    /// one.
-    /// </summary>
-    private string ConfigurationAt(long index)
+    /// <summary>Only the snapshot is known to be committed. A leader announces the rest.</summary>
+    private void ResetStateMachine()
     {
-        for (; index >= Log.FirstIndex; index--)
-        {
-            if (Log[index].Kind == EntryKind.Configuration) return Log[index].Command;
-        }
+        LastApplied = Log.SnapshotIndex;
+        CommitIndex = Log.SnapshotIndex;
+        AdoptConfiguration(ConfigurationAt(Log.LastIndex));
+        if (_snapshot is not null) ApplySnapshot(Log.SnapshotIndex, _snapshot);
+    }
 
-        return _snapshotConfiguration.Length > 0 ? _snapshotConfiguration : _initialConfiguration.ToString();
+    private void Receive(InstallSnapshotReply reply, NodeId from)
+    {
+        AdoptTermIfLater(reply.Term);
+        if (Role != Role.Leader || FollowerOf(from) is not { } follower) return;
+        if (Rules.IgnoreOldReplies && reply.Term != CurrentTerm) return;
+        RecordReply(follower, reply.Round);
+        AdvanceMatchIndex(follower, reply.LastIncludedIndex);
     }
 }

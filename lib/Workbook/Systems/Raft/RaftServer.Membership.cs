@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>Membership changes (§6), and leadership transfer (dissertation §3.10).</summary>
+/// <summary>Membership changes (§6).</summary>
 /// <remarks>
 /// A configuration is a log entry, and a server uses it as soon as it stores it. The leader makes
 /// one change at a time, so that every majority of one configuration overlaps every majority of the
@@ -10,11 +10,8 @@ namespace Workbook.Raft;
 /// </remarks>
 public sealed partial class RaftServer
 {
-    /// <summary>
-    /// The server that is to take over. It is set only on a leader, which accepts no commands
-    /// meanwhile.
-    /// </summary>
-    private NodeId? _transferTarget;
+    /// <summary>The group, as long as neither the log nor the snapshot names one.</summary>
+    private readonly RaftConfiguration _initialConfiguration;
 
     /// <summary>
     /// The whole requested group, until its configuration entry is appended. It is set only on a
@@ -23,15 +20,15 @@ public sealed partial class RaftServer
     private NodeId[]? _requestedGroup;
 
     /// <summary>
-    /// Whether this leader has sent TimeoutNow. Only its next election resets this.
+    /// The group, as the latest configuration in its log says, committed or not (§6).
     /// </summary>
-    private bool _hasHandedOver;
+    public RaftConfiguration Configuration { get; private set; } = RaftConfiguration.Of([]);
 
     /// <summary>Whether this leader has accepted a change of the group, and not finished it.</summary>
     internal bool IsChangingServers => _requestedGroup is not null || Configuration.IsJoint;
 
     /// <summary>Whether this leader is handing over, or has logged its own removal.</summary>
-    internal bool IsResigning => _transferTarget is not null || !Configuration.Target.Contains(Self);
+    internal bool IsResigning => IsTransferring || !Configuration.Target.Contains(Self);
 
     /// <summary>
     /// Starts a change to another set of servers, and returns at once. Newcomers first copy the
@@ -58,51 +55,6 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Transfers the leadership to another server, which first gets all entries and then starts an
-    /// election at once. Meanwhile this server accepts no commands. If the transfer takes longer
-    /// than an election timeout, this server continues to lead.
-    /// </summary>
-    /// <returns>False when this server does not lead, or the other is not in the group.</returns>
-    public bool TransferLeadership(NodeId target)
-    {
-        if (Role != Role.Leader
-            || target == Self
-            || FollowerOf(target) is not { } follower
-            || !Configuration.Contains(target))
-        {
-            return false;
-        }
-
-        _transferTarget = target;
-        var term = CurrentTerm;
-        After(_options.ElectionTimeoutMax, () =>
-        {
-            if (CurrentTerm == term && _transferTarget == target) _transferTarget = null;
-        });
-        ContinueTransfer(follower);
-        return true;
-    }
-
-    private void ContinueTransfer(Follower follower)
-    {
-        if (_transferTarget != follower.Id) return;
-        if (follower.MatchIndex < Log.LastIndex)
-        {
-            ReplicateTo(follower);
-            return;
-        }
-
-        _hasHandedOver = true;
-        Send(follower.Id, new TimeoutNow(CurrentTerm));
-    }
-
-    private void Receive(TimeoutNow request)
-    {
-        if (request.Term == CurrentTerm && Role == Role.Follower && Configuration.Contains(Self))
-            BecomeCandidate(isTransfer: true);
-    }
-
-    /// <summary>
     /// Newcomers may vote once they have caught up. Until then they only copy the log (§6). When
     /// all are ready, and the leader has committed an entry of its own term, it logs the requested
     /// change. That includes a change that only removes servers.
@@ -113,10 +65,8 @@ public sealed partial class RaftServer
         if (Rules.CommitBeforeChange && CommitIndex < _firstIndexOfTerm) return;
 
         _requestedGroup = null;
-        var nextConfiguration = IsSingleStep(target) || !Rules.JointConsensus
-            ? RaftConfiguration.Of(target)
-            : Configuration.JointWith(target);
-        AppendAsLeader(new LogEntry(CurrentTerm, nextConfiguration.ToString(), EntryKind.Configuration));
+        if (Rules.JointConsensus && !IsSingleStep(target)) AppendConfiguration(Configuration.JointWith(target));
+        else AppendConfiguration(RaftConfiguration.Of(target));
     }
 
     /// <summary>
@@ -146,7 +96,7 @@ public sealed partial class RaftServer
         if (Role != Role.Leader) return;
         if (Configuration.IsJoint && IsConfigurationCommitted())
         {
-            AppendAsLeader(new LogEntry(CurrentTerm, Configuration.Target.ToString(), EntryKind.Configuration));
+            AppendConfiguration(Configuration.Target);
         }
         else if (!Configuration.Contains(Self) && IsConfigurationCommitted())
         {
@@ -157,6 +107,14 @@ public sealed partial class RaftServer
         {
             PromoteNewServers();
         }
+    }
+
+    private void AppendConfiguration(RaftConfiguration next)
+    {
+        // The group changes one step at a time: the last step is committed before the next.
+        var committed = ConfigurationAt(Math.Min(CommitIndex, Log.LastIndex));
+        AssertInvariant(committed.ToString() == Configuration.ToString());
+        AppendAsLeader(new LogEntry(CurrentTerm, next.ToString(), EntryKind.Configuration));
     }
 
     /// <summary>
@@ -175,6 +133,17 @@ public sealed partial class RaftServer
         }
 
         return true;
+    }
+
+    /// <summary>The group as of that index: from the log, or else from the snapshot.</summary>
+    private RaftConfiguration ConfigurationAt(long index)
+    {
+        for (; index >= Log.FirstIndex; index--)
+        {
+            if (Log[index].Kind == EntryKind.Configuration) return RaftConfiguration.Parse(Log[index].Command);
+        }
+
+        return _snapshotConfiguration == "" ? _initialConfiguration : RaftConfiguration.Parse(_snapshotConfiguration);
     }
 
     private void AdoptConfiguration(RaftConfiguration configuration)

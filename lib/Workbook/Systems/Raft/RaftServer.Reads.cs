@@ -21,9 +21,6 @@ public sealed partial class RaftServer
     /// </summary>
     private readonly Queue<(long Round, Instant SentAt)> _unconfirmedRounds = [];
 
-    /// <summary>A cached delegate, so that counting replies allocates nothing.</summary>
-    private Func<NodeId, long>? _roundOf;
-
     /// <summary>
     /// The number of the latest broadcast. It only grows, across terms, until a reboot.
     /// </summary>
@@ -74,8 +71,11 @@ public sealed partial class RaftServer
             return;
         }
 
-        // A new leader does not know the commit index until its own first entry is committed (§8).
-        var index = Rules.NoOpAtTermStart ? Math.Max(CommitIndex, _firstIndexOfTerm) : CommitIndex;
+        // 1. Know what is committed. A new leader knows that once its no-op is committed.
+        var index = CommitIndex;
+        if (Rules.NoOpAtTermStart) index = Math.Max(index, _firstIndexOfTerm);
+
+        // 2. Check that no other leader has been elected, by a lease or by a round of heartbeats.
         if (mode == ReadMode.Lease && HasLease)
         {
             _pendingReads.Add(new PendingRead(index, Round: 0, answer));
@@ -143,19 +143,11 @@ public sealed partial class RaftServer
     }
 
     /// <summary>The latest round that a majority has answered.</summary>
-    private long GetConfirmedRound()
-    {
-        _roundOf ??= RoundOf;
-        return Configuration.ReachedByMajority(_roundOf);
-    }
+    private long GetConfirmedRound() => Configuration.ReachedByMajority(RoundOf);
 
-    private long RoundOf(NodeId server) => server == Self ? _round : FollowerOf(server)?.AnsweredRound ?? 0;
-
-    private bool IsFollowedByMajority()
-    {
-        var isOnlyMember = Configuration.HasMajority(server => server == Self);
-        return isOnlyMember || (_leaseStart is { } leaseStart && Now - leaseStart < _options.ElectionTimeoutMin);
-    }
+    /// <summary>The delegate is cached, so that counting replies allocates nothing.</summary>
+    private Func<NodeId, long> RoundOf =>
+        field ??= server => server == Self ? _round : FollowerOf(server)?.AnsweredRound ?? 0;
 
     private void AnswerReads()
     {

@@ -11,19 +11,53 @@ namespace Workbook.Raft;
 /// </remarks>
 public sealed partial class RaftServer
 {
-    /// <summary>
-    /// The votes of the latest election or pre-vote, including this server's own. Votes for
-    /// different terms are never mixed.
-    /// </summary>
+    /// <summary>The votes of the latest election, including this server's own.</summary>
     private readonly HashSet<NodeId> _votes = [];
-
-    /// <summary>
-    /// Whether the votes being collected are pre-votes, which cannot make a leader.
-    /// </summary>
-    private bool _isPreVote;
 
     /// <summary>The servers that have voted for this one in its latest election.</summary>
     public IReadOnlyCollection<NodeId> Votes => _votes;
+
+    // Receiver implementation
+
+    private void Receive(RequestVote request, Sender from)
+    {
+        AdoptTermIfLater(request.Term);
+        if (!Rules.ResetTimerSparingly) RestartElectionTimer();
+
+        // 1. Refuse a candidate of an earlier term (§5.1).
+        if (request.Term < CurrentTerm)
+        {
+            from.Reply(new RequestVoteReply(CurrentTerm, VoteGranted: false));
+            return;
+        }
+
+        // 2. Grant the vote if it is free, and the candidate's log is up to date (§5.2, §5.4).
+        var voteGranted = IsVoteFree(request) && IsUpToDate(request);
+        if (voteGranted)
+        {
+            VotedFor = request.CandidateId;
+            PersistVote();
+            RestartElectionTimer();
+        }
+
+        from.Reply(new RequestVoteReply(CurrentTerm, voteGranted));
+    }
+
+    private bool IsVoteFree(RequestVote request)
+    {
+        if (!Rules.OneVotePerTerm) return true;
+        return VotedFor is null || VotedFor == request.CandidateId;
+    }
+
+    /// <summary>The later last term wins; with equal terms the longer log (§5.4.1).</summary>
+    private bool IsUpToDate(RequestVote request)
+    {
+        if (!Rules.ElectionRestriction) return true;
+        return request.LastLogTerm > Log.LastTerm
+            || (request.LastLogTerm == Log.LastTerm && request.LastLogIndex >= Log.LastIndex);
+    }
+
+    // Rules for candidates
 
     /// <summary>
     /// Starts an election now, as if the election timeout had elapsed. A leader ignores the call.
@@ -36,31 +70,21 @@ public sealed partial class RaftServer
     }
 
     /// <summary>
-    /// Asks, without disturbing anybody, whether an election could be won (dissertation §9.6).
-    /// </summary>
-    private void AskForPreVotes()
-    {
-        RestartElectionTimer();
-        _isPreVote = true;
-        LeaderId = null;
-        AskForVotes(new RequestVote(CurrentTerm + 1, Self, Log.LastIndex, Log.LastTerm, IsPreVote: true));
-    }
-
-    /// <summary>
-    /// On conversion to candidate: increment currentTerm, vote for self, reset election timer, send
-    /// RequestVote to all others.
+    /// Increments currentTerm, votes for itself, resets the election timer, and sends RequestVote
+    /// to all other servers (§5.2).
     /// </summary>
     private void BecomeCandidate(bool isTransfer = false)
     {
-        RestartElectionTimer();
-        _isPreVote = false;
+        Role = Role.Candidate;
+        LeaderId = null;
         CurrentTerm++;
         VotedFor = Self;
-        LeaderId = null;
-        Role = Role.Candidate;
+        RestartElectionTimer();
         PersistVote();
         RecordEvent(RoleEvent);
+        _isPreVote = false;
         AskForVotes(new RequestVote(CurrentTerm, Self, Log.LastIndex, Log.LastTerm, IsTransfer: isTransfer));
+        CountVote(Self);
     }
 
     private void AskForVotes(RequestVote request)
@@ -70,76 +94,18 @@ public sealed partial class RaftServer
         {
             if (server != Self) Send(server, request);
         }
-
-        CountVote(Self);
     }
-
-    private void Receive(RequestVote request, Sender from)
-    {
-        if (IsBlockedByLiveLeader(request))
-        {
-            from.Reply(new RequestVoteReply(CurrentTerm, VoteGranted: false, request.IsPreVote));
-            return;
-        }
-
-        if (request.IsPreVote)
-        {
-            var wouldGrant = request.Term > CurrentTerm && IsUpToDate(request);
-            from.Reply(new RequestVoteReply(wouldGrant ? request.Term : CurrentTerm, wouldGrant, IsPreVote: true));
-            return;
-        }
-
-        AdoptTermIfLater(request.Term);
-        if (!Rules.ResetTimerSparingly) RestartElectionTimer();
-        var grant = request.Term == CurrentTerm
-            && (VotedFor is null || VotedFor == request.CandidateId || !Rules.OneVotePerTerm)
-            && IsUpToDate(request);
-        if (grant)
-        {
-            VotedFor = request.CandidateId;
-            PersistVote();
-            RestartElectionTimer();
-        }
-
-        from.Reply(new RequestVoteReply(CurrentTerm, grant));
-    }
-
-    /// <summary>
-    /// A server that has heard from a leader within the shortest election timeout refuses all
-    /// candidates, except one that the leader asked to take over (§6). A leader refuses as long as
-    /// a majority answers it.
-    /// </summary>
-    private bool IsBlockedByLiveLeader(RequestVote request)
-    {
-        if (!Rules.DenyVotesWhileLeaderIsHeard || request.IsTransfer) return false;
-        if (Role == Role.Leader) return IsFollowedByMajority();
-        return _leaderHeardAt is { } heardAt && Now - heardAt < _options.ElectionTimeoutMin;
-    }
-
-    /// <summary>The later last term wins; with equal terms the longer log (§5.4.1).</summary>
-    private bool IsUpToDate(RequestVote request) =>
-        !Rules.ElectionRestriction
-        || request.LastLogTerm > Log.LastTerm
-        || (request.LastLogTerm == Log.LastTerm && request.LastLogIndex >= Log.LastIndex);
 
     private void Receive(RequestVoteReply reply, NodeId from)
     {
-        if (reply.IsPreVote)
-        {
-            if (!reply.VoteGranted) AdoptTermIfLater(reply.Term);
-            else if (_isPreVote && Role != Role.Leader && reply.Term == CurrentTerm + 1) CountVote(from);
-            return;
-        }
-
         AdoptTermIfLater(reply.Term);
-        if (reply.VoteGranted && Role == Role.Candidate && reply.Term == CurrentTerm && !_isPreVote) CountVote(from);
+        if (reply.VoteGranted && Role == Role.Candidate && reply.Term == CurrentTerm) CountVote(from);
     }
 
+    /// <summary>With the votes of a majority, the candidate becomes the leader.</summary>
     private void CountVote(NodeId voter)
     {
         _votes.Add(voter);
-        if (!Configuration.HasMajority(_votes.Contains)) return;
-        if (_isPreVote) BecomeCandidate();
-        else if (Role == Role.Candidate) BecomeLeader();
+        if (Configuration.HasMajority(_votes.Contains)) BecomeLeader();
     }
 }

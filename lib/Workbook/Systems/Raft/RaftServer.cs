@@ -1,4 +1,3 @@
-using System.Text;
 using Workbook.Sim;
 
 namespace Workbook.Raft;
@@ -17,9 +16,9 @@ public enum Role
 }
 
 /// <summary>
-/// A Raft server, as in Figure 2 of the extended paper (Ongaro and Ousterhout, 2014). The class has
-/// one part per box in the figure. This part holds the state and the rules for servers; the others
-/// are named after the messages that they handle.
+/// A Raft server, as in Figure 2 of the extended paper (Ongaro and Ousterhout, 2014). This part
+/// holds the state, and the rules for all servers and for followers. The rules for candidates are
+/// with RequestVote, and those for leaders are with AppendEntries.
 /// </summary>
 /// <remarks>
 /// Time is divided into terms, and each term has at most one leader. The leader appends commands to
@@ -30,34 +29,9 @@ public enum Role
 public sealed partial class RaftServer : RaftPeer
 {
     private readonly RaftOptions _options;
-
-    /// <summary>The group, as long as neither the log nor the snapshot names one.</summary>
-    private readonly RaftConfiguration _initialConfiguration;
-
     private readonly RaftState? _firstBootState;
-
-    /// <summary>
-    /// Empty unless this server leads. A leader has one record per other member, and one per server
-    /// that it is adding.
-    /// </summary>
-    private readonly OrderedDictionary<NodeId, Follower> _followers = [];
-
     private RaftDisk _disk = null!;
-    private TimeSpan _electionTimeout;
     private TimerHandle? _electionAlarm;
-    private Instant _electionTimerSince;
-
-    /// <summary>
-    /// When a leader was last heard; null means never. A server that reboots in a term above 0
-    /// assumes that it has just heard one.
-    /// </summary>
-    private Instant? _leaderHeardAt;
-
-    /// <summary>The service's state at <c>Log.SnapshotIndex</c>; null while that is 0.</summary>
-    private string? _snapshot;
-
-    /// <summary>The group as of the snapshot; empty without a snapshot.</summary>
-    private string _snapshotConfiguration = "";
 
     /// <summary>A server that has not booted yet.</summary>
     /// <param name="servers">
@@ -73,8 +47,9 @@ public sealed partial class RaftServer : RaftPeer
         _options = (options ?? new RaftOptions()).Validate();
         _initialConfiguration = RaftConfiguration.Of(servers);
         _firstBootState = firstBoot;
-        HasAllRules = Rules == RaftRules.All || Rules == RaftRules.Paper;
     }
+
+    // Persistent state on all servers
 
     /// <summary>
     /// The latest term that this server has seen. It never decreases, and no entry of the log has a
@@ -93,6 +68,8 @@ public sealed partial class RaftServer : RaftPeer
     /// overwrites its own entries, and no server overwrites a committed one.
     /// </summary>
     public RaftLog Log { get; private set; } = new();
+
+    // Volatile state on all servers
 
     /// <summary>
     /// The highest index known to be committed; at most <c>Log.LastIndex</c>. It only grows, until
@@ -114,87 +91,22 @@ public sealed partial class RaftServer : RaftPeer
     /// <summary>The leader of the current term; null if this server does not know it.</summary>
     public NodeId? LeaderId { get; private set; }
 
+    // Volatile state on leaders
+
     /// <summary>
-    /// A leader's records of the other servers; empty on followers and candidates.
+    /// The <c>nextIndex</c> and <c>matchIndex</c> of each other member, and of each server that is
+    /// being added; empty unless this server leads.
     /// </summary>
     public IReadOnlyList<Follower> Followers => _followers.Values;
 
-    /// <summary>
-    /// A polynomial hash of every <see cref="Follower.MatchIndex"/>, so that a checker notices
-    /// changes cheaply. Its factor is just a large prime.
-    /// </summary>
-    internal long MatchIndexHash
-    {
-        get
-        {
-            var hash = 0L;
-            foreach (var follower in _followers.Values) hash = hash * 1_000_003 + follower.MatchIndex;
-            return hash;
-        }
-    }
+    private readonly OrderedDictionary<NodeId, Follower> _followers = [];
 
-    /// <summary>
-    /// The group, as the latest configuration in its log says, committed or not (§6).
-    /// </summary>
-    public RaftConfiguration Configuration { get; private set; } = RaftConfiguration.Of([]);
-
-    /// <inheritdoc/>
-    public override long LogBytes => _disk.LogBytes;
-
-    /// <inheritdoc/>
-    public override long SnapshotBytes => _snapshot is null ? 0 : Encoding.UTF8.GetByteCount(_snapshot);
-
-    internal RaftRules Rules => _options.Rules;
-
-    /// <summary>Whether all of the paper's rules are on. The assertions hold only then.</summary>
-    internal bool HasAllRules { get; }
-
-    /// <inheritdoc/>
-    public override (long Term, bool IsLeader) GetState() => (CurrentTerm, Role == Role.Leader);
-
-    /// <inheritdoc/>
-    public override (long Index, long Term, bool IsLeader) Start(string command)
-    {
-        if (Role != Role.Leader || _transferTarget is not null) return (Index: 0, CurrentTerm, IsLeader: false);
-        AppendAsLeader(new LogEntry(CurrentTerm, command));
-        return (Log.LastIndex, CurrentTerm, IsLeader: true);
-    }
-
-    /// <summary><c>s3, leader of term 2</c></summary>
-    public override string ToString() => $"{Self}, {RoleEvent}";
-
-    /// <inheritdoc/>
-    protected override void Start()
-    {
-        _disk = new RaftDisk(Disk, Halt);
-        var state = _disk.Read();
-        if (_firstBootState is not null && state is { CurrentTerm: 0, Log.LastIndex: 0 })
-        {
-            _disk.Replace(_firstBootState, inOneStep: true);
-            state = _disk.Read();
-        }
-
-        CurrentTerm = state.CurrentTerm;
-        VotedFor = state.VotedFor;
-        Log = state.Log;
-        _snapshot = state.Snapshot;
-        _snapshotConfiguration = state.SnapshotConfiguration;
-
-        // Only the snapshot is known to be committed. A leader will announce the rest.
-        LastApplied = Log.SnapshotIndex;
-        CommitIndex = Log.SnapshotIndex;
-        Configuration = FindLatestConfiguration();
-        if (_snapshot is not null) ApplySnapshot(Log.SnapshotIndex, _snapshot);
-
-        // Just before the crash, this server may have answered a leader whose lease depends on it.
-        _leaderHeardAt = CurrentTerm > 0 ? Now : null;
-        BecomeFollower(CurrentTerm);
-        RestartElectionTimer();
-    }
+    // Rules for all servers
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
+        if (TryHandleExtension(message, from)) return;
         switch (message)
         {
             case RequestVote request:
@@ -215,18 +127,23 @@ public sealed partial class RaftServer : RaftPeer
             case InstallSnapshotReply reply:
                 Receive(reply, from.Node);
                 break;
-            case TimeoutNow request:
-                Receive(request);
-                break;
         }
     }
 
-    private RoleChange RoleEvent => Role switch
+    /// <summary>Applies entries until lastApplied reaches commitIndex (§5.3).</summary>
+    private void ApplyCommitted()
     {
-        Role.Follower => new FollowerOfTerm(CurrentTerm),
-        Role.Candidate => new CandidateOfTerm(CurrentTerm),
-        _ => new LeaderOfTerm(CurrentTerm),
-    };
+        AssertInvariant(LastDeliveredIndex <= LastApplied);
+        AssertInvariant(LastApplied <= CommitIndex && CommitIndex <= Log.LastIndex);
+        while (LastApplied < CommitIndex)
+        {
+            LastApplied++;
+            var entry = Log[LastApplied];
+            if (entry.Kind == EntryKind.Command) Apply(LastApplied, entry.Command);
+        }
+
+        AnswerReads();
+    }
 
     /// <summary>
     /// A message of a later term makes a server of any role a follower of that term (§5.1).
@@ -243,7 +160,7 @@ public sealed partial class RaftServer : RaftPeer
     /// </summary>
     private void BecomeFollower(long term)
     {
-        if (HasAllRules) Assert(term >= CurrentTerm);
+        AssertInvariant(term >= CurrentTerm);
         var hasChanged = term != CurrentTerm || Role != Role.Follower;
         if (term != CurrentTerm)
         {
@@ -259,63 +176,86 @@ public sealed partial class RaftServer : RaftPeer
         if (hasChanged) RecordEvent(RoleEvent);
     }
 
+    // Rules for followers
+
+    /// <summary>
+    /// Starts an election, because this server has neither heard from a leader nor granted a vote
+    /// for a whole timeout (§5.2). A candidate whose election has no winner does the same.
+    /// </summary>
+    private void OnElectionTimeout()
+    {
+        RestartElectionTimer();
+        if (Role == Role.Leader) return;
+        LeaderId = null;
+        if (!CanStartElection()) return;
+        Note(new ElectionTimedOut());
+        StartElection();
+    }
+
+    private void RestartElectionTimer()
+    {
+        var timeout = Rules.RandomizedTimeouts
+            ? Random.Next(_options.ElectionTimeoutMin, _options.ElectionTimeoutMax)
+            : _options.ElectionTimeoutMin;
+        if (_electionAlarm is null) _electionAlarm = After(timeout, OnElectionTimeout);
+        else _electionAlarm.Restart(timeout);
+        ElectionTimer = (Now, timeout);
+    }
+
+    // Stable storage
+
+    /// <summary>Boots as a follower, with the persistent state that is on the disk.</summary>
+    protected override void Start()
+    {
+        _disk = new RaftDisk(Disk, Halt);
+        var state = _disk.ReadOrCreate(_firstBootState);
+        CurrentTerm = state.CurrentTerm;
+        VotedFor = state.VotedFor;
+        Log = state.Log;
+        _snapshot = state.Snapshot;
+        _snapshotConfiguration = state.SnapshotConfiguration;
+        ResetStateMachine();
+
+        // Just before the crash, this server may have answered a leader whose lease depends on it.
+        _leaderHeardAt = CurrentTerm > 0 ? Now : null;
+        BecomeFollower(CurrentTerm);
+        RestartElectionTimer();
+    }
+
     private void PersistVote()
     {
         _disk.AppendVote(CurrentTerm, VotedFor);
         if (Rules.PersistVote) _disk.Flush();
     }
 
-    /// <summary>
-    /// Applies entries until lastApplied reaches commitIndex (Figure 2, rules for all servers).
-    /// </summary>
-    private void ApplyCommitted()
+    private void PersistLog()
     {
-        if (HasAllRules) Assert(LastApplied <= CommitIndex && CommitIndex <= Log.LastIndex);
-        while (LastApplied < CommitIndex)
-        {
-            LastApplied++;
-            var entry = Log[LastApplied];
-            if (entry.Kind == EntryKind.Command) Apply(LastApplied, entry.Command);
-        }
-
-        AnswerReads();
+        if (Rules.PersistLog) _disk.FlushLog();
     }
+
+    // For the service above, and for pictures
+
+    /// <inheritdoc/>
+    public override (long Term, bool IsLeader) GetState() => (CurrentTerm, Role == Role.Leader);
+
+    /// <inheritdoc/>
+    public override long LogBytes => _disk.LogBytes;
+
+    /// <summary><c>s3, leader of term 2</c></summary>
+    public override string ToString() => $"{Self}, {RoleEvent}";
 
     /// <summary>The start and the length of the current election timeout.</summary>
-    internal (Instant Since, TimeSpan Length) ElectionTimer => (_electionTimerSince, _electionTimeout);
+    internal (Instant Since, TimeSpan Length) ElectionTimer { get; private set; }
 
-    private void RestartElectionTimer()
+    internal RaftRules Rules => _options.Rules;
+
+    /// <inheritdoc/>
+    protected override bool AreAllRulesOn => Rules.IsPaperOrAll();
+
+    private RoleChange RoleEvent => Role switch
     {
-        _electionTimerSince = Now;
-        _electionTimeout = Rules.RandomizedTimeouts
-            ? Random.Next(_options.ElectionTimeoutMin, _options.ElectionTimeoutMax)
-            : _options.ElectionTimeoutMin;
-        if (_electionAlarm is null) _electionAlarm = After(_electionTimeout, OnElectionTimeout);
-        else _electionAlarm.Restart(_electionTimeout);
-    }
-
-    private void OnElectionTimeout()
-    {
-        RestartElectionTimer();
-
-        // A server outside the group starts no election, but must stop naming its old leader.
-        if (Role != Role.Leader) LeaderId = null;
-        if (Role != Role.Leader && CanStartElection())
-        {
-            Note(new ElectionTimedOut());
-            StartElection();
-        }
-    }
-
-    private RaftConfiguration FindLatestConfiguration()
-    {
-        for (var index = Log.LastIndex; index >= Log.FirstIndex; index--)
-        {
-            if (Log[index].Kind == EntryKind.Configuration) return RaftConfiguration.Parse(Log[index].Command);
-        }
-
-        return _snapshotConfiguration.Length > 0
-            ? RaftConfiguration.Parse(_snapshotConfiguration)
-            : _initialConfiguration;
-    }
+        Role.Follower => new FollowerOfTerm(CurrentTerm),
+        Role.Candidate => new CandidateOfTerm(CurrentTerm),
+        _ => new LeaderOfTerm(CurrentTerm),
+    };
 }

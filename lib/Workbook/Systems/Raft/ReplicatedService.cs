@@ -57,18 +57,6 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     /// <summary>The index of the last command that this service has applied.</summary>
     public long LastApplied { get; private set; }
 
-    /// <summary>The number of clients that are waiting for an answer.</summary>
-    public int WaitingClients => _clientsByIndex.Count;
-
-    /// <summary>
-    /// The number of clients that were sent away since the boot because another entry was applied
-    /// at their index.
-    /// </summary>
-    public int DisplacedClients { get; private set; }
-
-    /// <summary>The number of snapshots that this service has restored since the boot.</summary>
-    public int Restores { get; private set; }
-
     /// <summary>
     /// The result of all commands so far. It is read to take a snapshot, and set to restore one.
     /// </summary>
@@ -152,7 +140,6 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     /// <inheritdoc/>
     protected internal sealed override void Applied(long index, string command)
     {
-        if (HasSoundLog) Assert(index > LastApplied);
         LastApplied = index;
         _lastReply = Apply(index, ParseCommand(command));
         if (_clientsByIndex.Remove(index, out var client))
@@ -238,4 +225,18 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
             client.From.Reply(NotLeader());
         }
     }
+
+    // Counters for scenarios and tests
+
+    /// <summary>The number of clients that are waiting for an answer.</summary>
+    public int WaitingClients => _clientsByIndex.Count;
+
+    /// <summary>
+    /// The number of clients that were sent away since the boot because another entry was applied
+    /// at their index.
+    /// </summary>
+    public int DisplacedClients { get; private set; }
+
+    /// <summary>The number of snapshots that this service has restored since the boot.</summary>
+    public int Restores { get; private set; }
 }

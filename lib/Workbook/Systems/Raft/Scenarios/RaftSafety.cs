@@ -85,7 +85,7 @@ public sealed class RaftSafety
             || LastIndex != server.Log.LastIndex
             || CommitIndex != server.CommitIndex
             || LastApplied != server.LastApplied
-            || (Role == Role.Leader && MatchIndexHash != server.MatchIndexHash);
+            || (Role == Role.Leader && MatchIndexHash != HashMatchIndexes(server));
     }
 
     /// <summary>
@@ -300,12 +300,22 @@ public sealed class RaftSafety
         state.LastApplied = server.LastApplied;
     }
 
+    /// <summary>A polynomial hash, to notice changes cheaply. Its factor is just a prime.</summary>
+    private static long HashMatchIndexes(RaftServer leader)
+    {
+        var followers = leader.Followers;
+        var hash = 0L;
+        for (var index = 0; index < followers.Count; index++) hash = hash * 1_000_003 + followers[index].MatchIndex;
+        return hash;
+    }
+
     /// <summary>A leader never counts a copy that a follower does not have.</summary>
     private void CheckMatchIndexes(CheckedState leaderState, RaftServer leader)
     {
         // If the leader's counts are unchanged, the follower is to blame, and the headline says so.
-        var hasMatchIndexChanged = leaderState.MatchIndexHash != leader.MatchIndexHash;
-        leaderState.MatchIndexHash = leader.MatchIndexHash;
+        var hash = HashMatchIndexes(leader);
+        var hasMatchIndexChanged = leaderState.MatchIndexHash != hash;
+        leaderState.MatchIndexHash = hash;
         foreach (var follower in leader.Followers)
         {
             _stateById.TryGetValue(follower.Id, out var state);
