@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// A client of the store. It tries one server after another until the leader has executed its
-/// request.
+/// A client of the store (§8). It tries one server after another until the leader has executed its
+/// request. Its base class gives each request a serial number, which a retry keeps.
 /// </summary>
 public sealed class KeyValueClient : StoreClient
 {
@@ -29,7 +29,7 @@ public sealed class KeyValueClient : StoreClient
         _options = options ?? new KeyValueOptions();
     }
 
-    /// <inheritdoc/>
+    /// <summary>A new client begins with a random server.</summary>
     protected override void Start()
     {
         _serverIndex = Random.Next(_servers.Count);
@@ -41,6 +41,8 @@ public sealed class KeyValueClient : StoreClient
     {
         var reply = await Ask(_servers[_serverIndex], request, atMost);
         if (reply is { Err: not Err.WrongLeader }) return reply;
+
+        // The server has rejected the request, or the request has timed out.
         _serverIndex = ChooseNextServer(reply?.Leader);
         _failedAttempts++;
         if (_failedAttempts % _servers.Count == 0) await Sleep(LimitToDeadline(_options.Backoff));

@@ -20,14 +20,13 @@ public sealed record KeyValueState(
     IReadOnlyDictionary<string, string> Data, IReadOnlyDictionary<string, Session>? Sessions = null);
 
 /// <summary>
-/// A server of the key/value store: the service above Raft (lab 3). Each request goes into the log.
-/// Every server executes it when its entry is applied, and the server that logged it replies. The
-/// duplicate table ensures that a request is executed once, even if it is in the log several times.
+/// A server of the key/value store: the state machine above Raft (§8, lab 3). Each request goes
+/// into the log. Every server executes it when its entry is applied, and the server that logged it
+/// replies. The duplicate table ensures that a request in the log twice is executed only once.
 /// </summary>
 public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValueState>
 {
     private readonly KeyValueOptions _options;
-    private readonly bool _hasAllRules;
 
     /// <summary>
     /// The result of the committed commands up to <c>LastApplied</c>. Servers that have applied the
@@ -36,17 +35,13 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     private readonly SortedDictionary<string, string> _data = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// The duplicate table. Only applied commands and snapshots change it, and a client's number
-    /// never decreases. No request with that number or a lower one is executed later.
+    /// The duplicate table: each client's latest serial number, and its response (§8). Only applied
+    /// commands and snapshots change it, and a client's number never decreases.
     /// </summary>
     private readonly SortedDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
 
     /// <summary>A server that has not booted yet.</summary>
-    public KeyValueServer(KeyValueOptions? options = null)
-    {
-        _options = (options ?? new KeyValueOptions()).Validate();
-        _hasAllRules = Rules == KeyValueRules.All;
-    }
+    public KeyValueServer(KeyValueOptions? options = null) => _options = (options ?? new KeyValueOptions()).Validate();
 
     /// <summary>The value of each key, sorted by key.</summary>
     public IReadOnlyDictionary<string, string> Data => _data;
@@ -54,57 +49,28 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// <summary>The duplicate table, by client.</summary>
     public IReadOnlyDictionary<string, Session> Sessions => _sessions;
 
-    /// <summary>
-    /// The number of duplicate commands in the log that this server has skipped since it booted.
-    /// </summary>
-    public int DuplicatesSkipped { get; private set; }
-
-    /// <inheritdoc/>
-    protected override KeyValueState State
-    {
-        get => new(_data, Rules.DuplicateTableInSnapshot ? _sessions : null);
-        set
-        {
-            if (ChecksAssertions) Assert(value.Sessions is not null);
-            _data.Clear();
-            foreach (var (key, text) in value.Data) _data.Add(key, text);
-            if (value.Sessions is null) return;
-            _sessions.Clear();
-            foreach (var (client, session) in value.Sessions) _sessions.Add(client, session);
-        }
-    }
-
-    /// <inheritdoc/>
-    protected override long? MaxRaftState => _options.MaxRaftState;
-
-    /// <inheritdoc/>
-    protected override TimeSpan PollInterval => _options.PollInterval;
-
-    /// <inheritdoc/>
-    protected override bool ChecksEntry => Rules.CheckEntryIsMine;
-
-    private KeyValueRules Rules => _options.Rules;
-
-    /// <summary>Assertions hold only with all rules, the store's and Raft's.</summary>
-    private bool ChecksAssertions => _hasAllRules && HasSoundLog;
+    // Commands, executed exactly once (§8)
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
         if (message is not KeyValueRequest request) return;
-        if (FindReplyToDuplicate(request) is { } savedReply)
-            from.Reply(savedReply);
-        else if (request is Get get && !Rules.ConfirmGets)
-            from.Reply(Raft.GetState().IsLeader ? PreviewReply(get) : NotLeader());
-        else if (request is Get read && _options.Reads != ReadMode.Log)
-            ConfirmAndRead(read, from);
-        else if (request is not Get && !Rules.ReplyAfterCommit)
-            ReplyBeforeCommit(request, from);
-        else
-            Propose(request, from);
+        if (FindReplyToDuplicate(request) is { } savedReply) from.Reply(savedReply);
+        else if (request is Get get) Read(get, from);
+        else Write(request, from);
     }
 
-    /// <summary>Executes a committed command, unless it is a duplicate.</summary>
+    /// <summary>Logs the command. Its client gets the reply once the entry is applied.</summary>
+    private void Write(KeyValueRequest request, Sender from)
+    {
+        if (Rules.ReplyAfterCommit) Propose(request, from);
+        else from.Reply(Propose(request).IsLeader ? PreviewReply(request) : NotLeader());
+    }
+
+    /// <summary>Any other server rejects the request, and names the leader that it knows.</summary>
+    protected override Message NotLeader() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
+
+    /// <summary>Executes a committed command, unless its serial number is a duplicate.</summary>
     protected override Message Apply(long index, KeyValueRequest request)
     {
         if (Rules.CheckWhenApplied && FindReplyToDuplicate(request) is { } savedReply)
@@ -113,37 +79,9 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
             return savedReply;
         }
 
-        // Exactly once: a client's requests are executed in the order of their numbers.
-        if (ChecksAssertions && _sessions.TryGetValue(request.ClientId, out var lastExecuted))
-            Assert(request.Sequence > lastExecuted.Sequence);
+        AssertInvariant(!_sessions.TryGetValue(request.ClientId, out var last) || request.Sequence > last.Sequence);
         var reply = Execute(request);
-        if (Rules.DuplicateTable)
-            _sessions[request.ClientId] =
-                new Session(request.Sequence, Rules.RememberReply ? reply : new KeyValueReply(Err.Ok));
-        return reply;
-    }
-
-    /// <inheritdoc/>
-    protected override Message NotLeader() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
-
-    /// <inheritdoc/>
-    protected override bool NamesItsRequest(KeyValueRequest request) => true;
-
-    /// <summary>A request in a picture of the log, such as <c>put x “1”</c>.</summary>
-    protected override string Label(KeyValueRequest request) => StoreWords.Of(request);
-
-    /// <summary>The mistake that <see cref="KeyValueRules.ReplyAfterCommit"/> prevents.</summary>
-    private void ReplyBeforeCommit(KeyValueRequest request, Sender from)
-    {
-        var isLeader = Propose(request).IsLeader;
-        from.Reply(isLeader ? PreviewReply(request) : NotLeader());
-    }
-
-    private KeyValueReply Execute(KeyValueRequest request)
-    {
-        var (value, reply) = request.Apply(_data.GetValueOrDefault(request.Key));
-        if (value is null) _data.Remove(request.Key);
-        else _data[request.Key] = value;
+        if (Rules.DuplicateTable) SaveReply(request, reply);
         return reply;
     }
 
@@ -159,30 +97,92 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
         return request.Sequence == session.Sequence ? session.Reply : NotLeader();
     }
 
+    private KeyValueReply Execute(KeyValueRequest request)
+    {
+        var (value, reply) = request.Apply(_data.GetValueOrDefault(request.Key));
+        if (value is null) _data.Remove(request.Key);
+        else _data[request.Key] = value;
+        return reply;
+    }
+
+    private void SaveReply(KeyValueRequest request, KeyValueReply reply)
+    {
+        if (!Rules.RememberReply) reply = new KeyValueReply(Err.Ok);
+        _sessions[request.ClientId] = new Session(request.Sequence, reply);
+    }
+
+    // Read-only operations (§8)
+
+    private void Read(Get get, Sender from)
+    {
+        if (!Rules.ConfirmGets) from.Reply(Raft.GetState().IsLeader ? PreviewReply(get) : NotLeader());
+        else if (_options.Reads == ReadMode.Log) Propose(get, from);
+        else ConfirmAndRead(get, from);
+    }
+
+    /// <summary>Answers without a log entry, once Raft has taken §8's two precautions.</summary>
+    private void ConfirmAndRead(Get get, Sender from)
+    {
+        var raft = Raft as RaftServer ?? throw new InvalidOperationException($"{Raft.GetType().Name} cannot confirm "
+            + "reads; only the library's RaftServer can. Set Reads to ReadMode.Log.");
+
+        var committedOnArrival = raft.CommitIndex;
+        raft.Read(_options.Reads, isLeader =>
+        {
+            // The data has every earlier write, including those of earlier leaders.
+            AssertInvariant(!isLeader || raft.LastApplied >= committedOnArrival);
+            AssertInvariant(!isLeader || raft.Log.TermAt(raft.LastApplied) == raft.CurrentTerm);
+            from.Reply(isLeader ? PreviewReply(get) : NotLeader());
+        });
+    }
+
     /// <summary>
     /// The reply that the request would get if it were executed now. Nothing is changed.
     /// </summary>
     private KeyValueReply PreviewReply(KeyValueRequest request) =>
         request.Apply(_data.GetValueOrDefault(request.Key)).Reply;
 
-    /// <summary>Answers a get without a log entry (end of lecture 7; extended paper §8).</summary>
-    private void ConfirmAndRead(Get get, Sender from)
+    // Snapshots (§7)
+
+    /// <inheritdoc/>
+    protected override KeyValueState State
     {
-        if (Raft is not RaftServer raft)
-            throw new InvalidOperationException(
-                $"{Raft.GetType().Name} cannot confirm reads; only the library's RaftServer can. Set Reads to ReadMode.Log.");
-
-        var committedOnArrival = raft.CommitIndex;
-        raft.Read(_options.Reads, isLeader =>
+        get => new(_data, Rules.DuplicateTableInSnapshot ? _sessions : null);
+        set
         {
-            if (ChecksAssertions && isLeader)
-            {
-                // The data has every earlier write, including those of earlier leaders (§8).
-                Assert(raft.LastApplied >= committedOnArrival);
-                Assert(raft.Log.TermAt(raft.LastApplied) == raft.CurrentTerm);
-            }
-
-            from.Reply(isLeader ? PreviewReply(get) : NotLeader());
-        });
+            AssertInvariant(value.Sessions is not null);
+            _data.Clear();
+            foreach (var (key, text) in value.Data) _data.Add(key, text);
+            if (value.Sessions is null) return;
+            _sessions.Clear();
+            foreach (var (client, session) in value.Sessions) _sessions.Add(client, session);
+        }
     }
+
+    /// <inheritdoc/>
+    protected override long? MaxRaftState => _options.MaxRaftState;
+
+    // Settings, and what pictures and scenarios need
+
+    private KeyValueRules Rules => _options.Rules;
+
+    /// <summary>Assertions hold only with all rules, the store's and Raft's.</summary>
+    protected override bool AreAllRulesOn => Rules == KeyValueRules.All && HasSoundLog;
+
+    /// <inheritdoc/>
+    protected override TimeSpan PollInterval => _options.PollInterval;
+
+    /// <inheritdoc/>
+    protected override bool ChecksEntry => Rules.CheckEntryIsMine;
+
+    /// <inheritdoc/>
+    protected override bool NamesItsRequest(KeyValueRequest request) => true;
+
+    /// <summary>A request in a picture of the log, such as <c>put x “1”</c>.</summary>
+    protected override string Label(KeyValueRequest request) => StoreWords.Of(request);
+
+    /// <summary>
+    /// The number of duplicate commands in the log that this server has skipped since it booted.
+    /// </summary>
+    public int DuplicatesSkipped { get; private set; }
 }
