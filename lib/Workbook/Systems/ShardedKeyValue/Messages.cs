@@ -5,10 +5,9 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// A request to the controller. The reply is a <see cref="Configuration"/>, or
-/// <see cref="Raft.NotLeader"/> from a server that is not the leader.
+/// A request to the controller. A server that does not lead replies <see cref="Raft.NotLeader"/>.
 /// </summary>
-public abstract record ControllerRequest : Message;
+public abstract record ControllerRequest : Message, IRequest<Configuration>;
 
 /// <summary>
 /// Asks for the configuration with the given number. For -1, or a number that does not exist yet,

@@ -34,6 +34,9 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
         new(new Dictionary<string, IReadOnlyList<NodeId>> { [Name] = servers });
 
     /// <inheritdoc/>
+    protected override bool AreAllRulesOn => _rules == ShardedKeyValueRules.All;
+
+    /// <inheritdoc/>
     protected override long? MaxRaftState => maxRaftState;
 
     /// <inheritdoc/>
@@ -74,7 +77,7 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
             var tieBreaker = _rules.BreakTiesByNumber ? null : Random;
             var next = isImpossibleMove ? last with { Num = last.Num + 1 } : ApplyChange(last, change, tieBreaker);
             _configurations.Add(next);
-            if (_rules == ShardedKeyValueRules.All) Assert(_configurations[^1].Num == _configurations.Count - 1);
+            AssertInvariant(_configurations[^1].Num == _configurations.Count - 1);
         }
 
         return _configurations[^1];

@@ -25,6 +25,9 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
     /// <summary>The groups that it may add; null for any.</summary>
     internal IReadOnlyList<Group>? ExistingGroups { get; init; }
 
+    /// <inheritdoc/>
+    protected override bool AreAllRulesOn => _rules == DrivenRules.All;
+
     /// <summary>A mover that boots again finishes what it may have begun.</summary>
     protected override void Start()
     {
@@ -64,7 +67,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
             var next = await ReadConfiguration(ConfigurationStore.NextKey);
             var current = await ReadConfiguration(ConfigurationStore.CurrentKey);
             if (next.Num <= current.Num) return current;
-            if (_rules == DrivenRules.All) Assert(next.Num == current.Num + 1);
+            AssertInvariant(next.Num == current.Num + 1);
             if (!await TryMoveShards(current, next)) return null;
         }
     }
@@ -153,7 +156,7 @@ public sealed class ShardMover(NodeId store, DrivenRules? rules = null) : Script
 
     /// <summary>Asks only once, so that a store that is down does not hold up the orders.</summary>
     private async Task<bool> IsFinished(long num) =>
-        await Call<Configuration>(store, new Query(), RetryAfter) is { } current && current.Num >= num;
+        await Call(store, new Query(), RetryAfter) is { } current && current.Num >= num;
 
     private async Task<Configuration> ReadConfiguration(string key)
     {
