@@ -52,9 +52,9 @@ public sealed class LeaseAndQuorumTests
     {
         const string file = "ZooKeeper/ZooKeeperServer.Leader.cs";
         var cached = Mutant.Of(file, "private long _leaderTerm;", "private long _leaderTerm; private Instant _until;")
-            .And(file, "ConfirmAndReply(() => synced);", """
+            .And(file, "ConfirmAndReply(server, connection, () => synced);", """
                 if (Now < _until) Send(server, synced);
-                else ConfirmAndReply(() => { _until = Now + 250.Milliseconds(); return synced; });
+                else ConfirmAndReply(server, connection, () => { _until = Now + 250.Milliseconds(); return synced; });
                 """);
 
         Assert.Equal(Judgment.Unsafe, cached.Judge().Kind);

@@ -52,6 +52,53 @@ public static class Recipes
     public static Task<string?> WriteLock(this ZooKeeperClient client, string root) =>
         WaitInQueue(client, root, "write", blocks: _ => true);
 
+    /// <summary>
+    /// Waits in a queue until no blocking znode is ahead of this client's. The numbers are the
+    /// lines of §2.4's lock without the herd effect.
+    /// </summary>
+    private static async Task<string?> WaitInQueue(
+        ZooKeeperClient client,
+        string root,
+        string kind,
+        Func<string, bool> blocks,
+        ZooKeeperRules? rules = null,
+        bool isMarked = true)
+    {
+        // 1. Create an ephemeral, sequential znode.
+        var marker = isMarked ? CreateMarker(client) : "";
+        var createReply =
+            await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
+        if (createReply.Error == ErrorCode.NoChildrenForEphemerals) return null;
+        var ownName = createReply.Path?[(root.Length + 1)..];
+
+        // Without a name, the create may still have succeeded, with only its reply lost. The
+        // client's new server must then catch up, so that the listing shows the znode.
+        if (ownName is null) await Retry(() => client.Sync());
+        while (true)
+        {
+            // 2. List the queue.
+            var listing = await Retry(() => client.GetChildren(root));
+            if (listing.Children is null) return null;
+            var queue = listing.Children.Where(name => SequenceOf(name) >= 0).OrderBy(SequenceOf).ToList();
+            if (isMarked) ownName ??= queue.Find(name => name.StartsWith(marker, StringComparison.Ordinal));
+            if (ownName is null) return await WaitInQueue(client, root, kind, blocks, rules, isMarked);
+            if (!queue.Contains(ownName)) return null;
+
+            // 3. and 4. The lowest znode has the lock. Any other finds the one just before it.
+            var predecessor = queue.TakeWhile(name => name != ownName).LastOrDefault(blocks);
+            if (predecessor is null) return $"{root}/{ownName}";
+
+            // 5. If that one still exists, wait for its watch.
+            var watch = new Watch();
+            var existsReply = await Retry(() => client.Exists($"{root}/{predecessor}", watch));
+            if (!existsReply.IsOk) continue;
+            if (!await WaitForChange(watch)) return null;
+
+            // 6. Go back to 2, because that client may only have given up.
+            if (rules is { LookAgainAfterEvent: false }) return $"{root}/{ownName}";
+        }
+    }
+
     /// <summary>Gives a lock back, or leaves the line.</summary>
     public static async Task Leave(this ZooKeeperClient client, string lockPath)
     {
@@ -337,48 +384,6 @@ public static class Recipes
             var watch = new Watch();
             var existsReply = await Retry(() => client.Exists(path, watch));
             if (existsReply.Stat?.Czxid == epoch && !await WaitForChange(watch)) return null;
-        }
-    }
-
-    /// <summary>
-    /// Waits in a queue until no blocking znode is ahead of this client's (§2.4). The client
-    /// creates a sequential znode, lists the queue, and watches the nearest znode that blocks it.
-    /// When that one is gone, it lists the queue again.
-    /// </summary>
-    private static async Task<string?> WaitInQueue(
-        ZooKeeperClient client,
-        string root,
-        string kind,
-        Func<string, bool> blocks,
-        ZooKeeperRules? rules = null,
-        bool isMarked = true)
-    {
-        var marker = isMarked ? CreateMarker(client) : "";
-        var createReply =
-            await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
-        if (createReply.Error == ErrorCode.NoChildrenForEphemerals) return null;
-        var ownName = createReply.Path?[(root.Length + 1)..];
-
-        // Without a name, the create may still have succeeded, with only its reply lost. The
-        // client's new server must then catch up, so that the listing shows the znode.
-        if (ownName is null) await Retry(() => client.Sync());
-        while (true)
-        {
-            var listing = await Retry(() => client.GetChildren(root));
-            if (listing.Children is null) return null;
-            var queue = listing.Children.Where(name => SequenceOf(name) >= 0).OrderBy(SequenceOf).ToList();
-            if (isMarked) ownName ??= queue.Find(name => name.StartsWith(marker, StringComparison.Ordinal));
-            if (ownName is null) return await WaitInQueue(client, root, kind, blocks, rules, isMarked);
-            if (!queue.Contains(ownName)) return null;
-
-            var predecessor = queue.TakeWhile(name => name != ownName).LastOrDefault(blocks);
-            if (predecessor is null) return $"{root}/{ownName}";
-
-            var watch = new Watch();
-            var existsReply = await Retry(() => client.Exists($"{root}/{predecessor}", watch));
-            if (!existsReply.IsOk) continue;
-            if (!await WaitForChange(watch)) return null;
-            if (rules is { LookAgainAfterEvent: false }) return $"{root}/{ownName}";
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -61,8 +62,6 @@ public sealed partial class ZooKeeperClient(
     private ConnectionNumbers _connectionNumbers = null!;
     private Channel? _channel;
 
-    private (WatchKind Kind, string Path) _newestWatch;
-
     /// <summary>The index of its current server; −1 before the first connection.</summary>
     private int _serverIndex = -1;
     private long _password;
@@ -86,48 +85,36 @@ public sealed partial class ZooKeeperClient(
     /// </summary>
     public long LastZxidSeen { get; private set; }
 
-    /// <summary>The number of requests that are waiting for a reply.</summary>
-    public int OpenRequests => _sentRequests.Count + _unsentRequests.Count;
-
-    /// <summary>The request that has waited longest; null for none.</summary>
-    internal Request? OldestRequest => _sentRequests.Concat(_unsentRequests).FirstOrDefault()?.Request;
-
-    /// <summary>The path of its newest watch; null if that has fired, or there is none.</summary>
-    internal string? WatchedPath => _watches.ContainsKey(_newestWatch) ? _newestWatch.Path : null;
-
-    /// <summary>The epochs of the simple locks that this client's scripts have taken.</summary>
-    internal HashSet<long> TakenLockEpochs { get; } = [];
+    // Requests (§2.2, §2.3)
 
     /// <summary>
-    /// Starts a new session after the old one has ended. The new session owns none of the old one's
-    /// znodes.
+    /// Each call of the client API, such as <c>create</c> or <c>getData</c>, is a request of that
+    /// name. It is sent without waiting for earlier replies, as soon as the session has a server.
+    /// The server answers reads itself, and forwards writes to the leader: see
+    /// <see cref="ZooKeeperServer.OnRequest"/>.
     /// </summary>
-    public void BeginSession()
+    private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch)
     {
-        if (State != SessionState.Expired) return;
-        State = SessionState.Disconnected;
-        Session = 0;
-        _password = 0;
-        ConnectToNext();
+        var pending = new OpenRequest(request, watch, new());
+        if (State == SessionState.Expired) FailRequest(pending, ErrorCode.SessionExpired);
+        else if (State == SessionState.Connected) SendRequest(pending);
+        else _unsentRequests.Enqueue(pending);
+        return pending.Reply.Task;
     }
 
-    /// <summary>Leaves its server for the next one, as if it were gone.</summary>
-    public void Move() => Disconnect();
-
-    /// <summary>
-    /// Sends a request to a machine outside ZooKeeper, and retries until it answers.
-    /// </summary>
-    public Task<TReply> CallOutside<TReply>(NodeId machine, Message request) where TReply : Message =>
-        CallWithRetry<TReply>(machine, request, 100.Milliseconds());
-
-    /// <inheritdoc/>
-    protected override void Start()
+    private void SendRequest(OpenRequest pending)
     {
-        _connectionNumbers = new ConnectionNumbers(Incarnation);
-        ConnectToNext();
-        KeepAlive();
-        if (script is not null) Do(script);
+        _sentRequests.Add(pending);
+        SendToServer(pending.Request);
     }
+
+    private void SendToServer(Request request)
+    {
+        _lastSentAt = Now;
+        _channel!.Send(request);
+    }
+
+    private long TakeNextXid() => ++_lastXid;
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -159,39 +146,6 @@ public sealed partial class ZooKeeperClient(
         }
     }
 
-    private long TakeNextXid() => ++_lastXid;
-
-    private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch)
-    {
-        var pending = new OpenRequest(request, watch, new());
-        if (State == SessionState.Expired) FailRequest(pending, ErrorCode.SessionExpired);
-        else if (State == SessionState.Connected) SendRequest(pending);
-        else _unsentRequests.Enqueue(pending);
-        return pending.Reply.Task;
-    }
-
-    private void SendRequest(OpenRequest pending)
-    {
-        _sentRequests.Add(pending);
-        SendToServer(pending.Request);
-    }
-
-    private void SendToServer(Request request)
-    {
-        _lastSentAt = Now;
-        _channel!.Send(request);
-    }
-
-    private void FailRequests(List<OpenRequest> requests, ErrorCode error)
-    {
-        OpenRequest[] failedRequests = [.. requests];
-        requests.Clear();
-        foreach (var pending in failedRequests) FailRequest(pending, error);
-    }
-
-    private void FailRequest(OpenRequest pending, ErrorCode error) =>
-        CompleteRequest(pending, new ZooKeeperReply(pending.Request.Xid, Zxid: 0, error));
-
     private void OnReply(ZooKeeperReply reply)
     {
         LastZxidSeen = Math.Max(LastZxidSeen, reply.Zxid);
@@ -219,6 +173,18 @@ public sealed partial class ZooKeeperClient(
         if (reply.Error == ErrorCode.SessionExpired)
             pending.Watch?.Fire(new Notification("", EventKind.SessionExpired));
     }
+
+    private void FailRequests(List<OpenRequest> requests, ErrorCode error)
+    {
+        OpenRequest[] failedRequests = [.. requests];
+        requests.Clear();
+        foreach (var pending in failedRequests) FailRequest(pending, error);
+    }
+
+    private void FailRequest(OpenRequest pending, ErrorCode error) =>
+        CompleteRequest(pending, new ZooKeeperReply(pending.Request.Xid, Zxid: 0, error));
+
+    // Watches (§2.1)
 
     /// <summary>The watch that a server has set with this answer; null for none.</summary>
     private static WatchKind? WatchKindOf(Request request, ZooKeeperReply reply) => (request, reply.Error) switch
@@ -255,6 +221,33 @@ public sealed partial class ZooKeeperClient(
             foreach (var watch in watches) watch.Fire(notification);
         }
     }
+
+    // The session (§4.4)
+
+    /// <inheritdoc/>
+    protected override void Start()
+    {
+        _connectionNumbers = new ConnectionNumbers(Incarnation);
+        ConnectToNext();
+        KeepAlive();
+        if (script is not null) Do(script);
+    }
+
+    /// <summary>
+    /// Starts a new session after the old one has ended. The new session owns none of the old one's
+    /// znodes.
+    /// </summary>
+    public void BeginSession()
+    {
+        if (State != SessionState.Expired) return;
+        State = SessionState.Disconnected;
+        Session = 0;
+        _password = 0;
+        ConnectToNext();
+    }
+
+    /// <summary>Leaves its server for the next one, as if it were gone.</summary>
+    public void Move() => Disconnect();
 
     /// <summary>Tries the next server. The session lives on across connections (§4.4).</summary>
     private void ConnectToNext()
@@ -348,4 +341,31 @@ public sealed partial class ZooKeeperClient(
         // Check four times per ping interval.
         After(timeout / 12, KeepAlive);
     }
+
+    // For programs, and for reports of what a client waits for
+
+    /// <summary>
+    /// Sends a request to a machine outside ZooKeeper, and retries until it answers.
+    /// </summary>
+    public Task<TReply> CallOutside<TReply>(NodeId machine, Message request) where TReply : Message =>
+        CallWithRetry<TReply>(machine, request, 100.Milliseconds());
+
+    /// <inheritdoc cref="CallOutside{TReply}(NodeId, Message)"/>
+    [OverloadResolutionPriority(-1)]
+    public Task<TReply> CallOutside<TReply>(NodeId machine, IRequest<TReply> request) where TReply : Message =>
+        CallOutside<TReply>(machine, (Message)request);
+
+    /// <summary>The number of requests that are waiting for a reply.</summary>
+    public int OpenRequests => _sentRequests.Count + _unsentRequests.Count;
+
+    /// <summary>The request that has waited longest; null for none.</summary>
+    internal Request? OldestRequest => _sentRequests.Concat(_unsentRequests).FirstOrDefault()?.Request;
+
+    /// <summary>The path of its newest watch; null if that has fired, or there is none.</summary>
+    internal string? WatchedPath => _watches.ContainsKey(_newestWatch) ? _newestWatch.Path : null;
+
+    private (WatchKind Kind, string Path) _newestWatch;
+
+    /// <summary>The epochs of the simple locks that this client's scripts have taken.</summary>
+    internal HashSet<long> TakenLockEpochs { get; } = [];
 }

@@ -18,108 +18,62 @@ public sealed record ZooKeeperState(
 /// <summary>
 /// A server: the replicated database of Figure 4, above Raft. All servers apply the same
 /// transactions in the same order, and each answers its clients' reads from its own tree. The other
-/// parts of this class handle clients, watches and the leader's work.
+/// parts of this class handle clients' requests, their connections, and the leader's work.
 /// </summary>
 /// <param name="options">Timing and rules.</param>
 public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : ReplicatedService<Transaction, ZooKeeperState>
 {
     private readonly List<(long Zxid, Action Action)> _deferredActions = [];
-    private readonly bool _hasAllRules = options.Rules == ZooKeeperRules.All;
-    private FuzzySnapshot? _snapshot;
-
-    /// <summary>
-    /// The last zxid that the restored snapshot may include; 0 without a restore.
-    /// </summary>
-    private long _consistentFromZxid;
-
-    private sealed record FuzzySnapshot(long StartZxid, Stack<string> RemainingPaths, Dictionary<string, Znode> Znodes);
 
     /// <summary>Its own copy of the tree, which may be behind.</summary>
     public ZnodeTree Tree { get; private set; } = new();
 
-    /// <summary>
-    /// Whether the tree is one that really existed. After a restore from a fuzzy snapshot, that
-    /// takes some replay.
-    /// </summary>
-    public bool IsConsistent => LastApplied >= _consistentFromZxid;
-
-    /// <inheritdoc/>
-    protected override ZooKeeperState State
-    {
-        get => new(Tree.Znodes, Tree.Sessions, LastApplied);
-        set
-        {
-            Tree = new ZnodeTree();
-            foreach (var (path, znode) in value.Znodes) Tree.Put(path, znode);
-            foreach (var (number, session) in value.Sessions) Tree.Put(number, session);
-            _consistentFromZxid = value.Until;
-            _snapshot = null;
-            HangUpAll();
-        }
-    }
-
     private ZooKeeperRules Rules => options.Rules;
-
-    private bool ChecksAssertions => _hasAllRules && HasSoundLog;
 
     private RaftServer LocalRaft => (RaftServer)Raft;
 
-    /// <summary>Writes a snapshot, znode by znode, while changes go on.</summary>
-    public void BeginSnapshot()
-    {
-        if (_snapshot is not null || LastApplied == 0 || !IsConsistent) return;
-
-        var paths = new Stack<string>(Tree.Znodes.Keys.Order(StringComparer.Ordinal));
-        var snapshot = new FuzzySnapshot(LastApplied, paths, Znodes: []);
-        _snapshot = snapshot;
-        After(options.SnapshotDelay, () => ContinueSnapshot(snapshot));
-    }
+    /// <inheritdoc/>
+    protected override bool AreAllRulesOn => Rules == ZooKeeperRules.All && HasSoundLog;
 
     /// <summary>
-    /// Applies one transaction, in the same way on every server. No read happens in between (§4.4).
+    /// Applies a transaction that the atomic broadcast delivers, in the same order on every server
+    /// (§4.2). No read happens until its notifications are sent (§4.4).
     /// </summary>
     protected override Message Apply(long zxid, Transaction transaction)
     {
+        // Only a leader without the rule LogResults logs a request instead of its result.
         if (transaction is RequestTxn rawRequest) transaction = Tree.Prepare(rawRequest.Session, rawRequest.Request);
-        if (ChecksAssertions && zxid > _consistentFromZxid) AssertMatchesTree(transaction);
+
+        AssertInvariant(zxid <= _consistentFromZxid || MatchesTree(transaction));
         Tree.Apply(zxid, transaction);
         Announce(new TransactionApplied(zxid, transaction));
-        SendNotifications(transaction);
+        SendNotifications(_watches.FireWatches(transaction));
 
-        var error = transaction is ErrorTxn failure ? failure.Error : ErrorCode.Ok;
-        var reply = new ZooKeeperReply(transaction.Xid, zxid, error)
-        {
-            Path = (transaction as CreateTxn)?.Path,
-            Stat = transaction is SetDataTxn set ? Tree.StatOf(set.Path) : null,
-        };
+        var reply = CreateReply(zxid, transaction);
         AnswerClient(zxid, transaction, reply);
         RunDueActions(zxid);
-
         if (options.MaxRaftState is { } maxBytes && Raft.LogBytes >= maxBytes) BeginSnapshot();
         return reply;
     }
 
     /// <summary>
-    /// The base class needs this reply for clients that wait for their entry at the leader. It is
-    /// never sent, because ZooKeeper's clients wait at their own server.
-    /// </summary>
-    protected override Message NotLeader() => new Expired();
-
-    /// <inheritdoc/>
-    protected override string Label(Transaction transaction) => ZooKeeperLabels.Of(transaction);
-
-    /// <summary>
     /// The leader computed the transaction from the state that this tree now has (§4.1). Only the
     /// replay over a fuzzy snapshot finds another state.
     /// </summary>
-    private void AssertMatchesTree(Transaction transaction)
+    private bool MatchesTree(Transaction transaction) => transaction switch
     {
-        if (transaction is CreateTxn create)
-            Assert(Tree[create.Path] is null && Tree[ZnodeTree.ParentOf(create.Path)] is not null);
-        if (transaction is SetDataTxn set) Assert(Tree[set.Path]?.Version == set.Version - 1);
-        if (transaction is DeleteTxn delete)
-            Assert(Tree[delete.Path] is not null && Tree.ChildrenOf(delete.Path).Count == 0);
-    }
+        CreateTxn create => Tree[create.Path] is null && Tree[ZnodeTree.ParentOf(create.Path)] is not null,
+        SetDataTxn set => Tree[set.Path]?.Version == set.Version - 1,
+        DeleteTxn delete => Tree[delete.Path] is not null && Tree.ChildrenOf(delete.Path).Count == 0,
+        _ => true,
+    };
+
+    private ZooKeeperReply CreateReply(long zxid, Transaction transaction) =>
+        new(transaction.Xid, zxid, transaction is ErrorTxn failure ? failure.Error : ErrorCode.Ok)
+        {
+            Path = (transaction as CreateTxn)?.Path,
+            Stat = transaction is SetDataTxn set ? Tree.StatOf(set.Path) : null,
+        };
 
     private void RunWhenApplied(long zxid, Action action)
     {
@@ -145,6 +99,34 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
         }
     }
 
+    // Fuzzy snapshots (§4.3)
+
+    private FuzzySnapshot? _snapshot;
+
+    /// <summary>
+    /// The last zxid that the restored snapshot may include; 0 without a restore.
+    /// </summary>
+    private long _consistentFromZxid;
+
+    private sealed record FuzzySnapshot(long StartZxid, Stack<string> RemainingPaths, Dictionary<string, Znode> Znodes);
+
+    /// <summary>
+    /// Whether the tree is one that really existed. After a restore from a fuzzy snapshot, that
+    /// takes some replay.
+    /// </summary>
+    public bool IsConsistent => LastApplied >= _consistentFromZxid;
+
+    /// <summary>Writes a snapshot, znode by znode, while changes go on.</summary>
+    public void BeginSnapshot()
+    {
+        if (_snapshot is not null || LastApplied == 0 || !IsConsistent) return;
+
+        var paths = new Stack<string>(Tree.Znodes.Keys.Order(StringComparer.Ordinal));
+        var snapshot = new FuzzySnapshot(LastApplied, paths, Znodes: []);
+        _snapshot = snapshot;
+        After(options.SnapshotDelay, () => ContinueSnapshot(snapshot));
+    }
+
     private void ContinueSnapshot(FuzzySnapshot snapshot)
     {
         if (_snapshot != snapshot) return;
@@ -163,4 +145,30 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
         _snapshot = null;
         Raft.Snapshot(snapshot.StartZxid, RecordText.Of(State with { Znodes = snapshot.Znodes }));
     }
+
+    /// <inheritdoc/>
+    protected override ZooKeeperState State
+    {
+        get => new(Tree.Znodes, Tree.Sessions, LastApplied);
+        set
+        {
+            Tree = new ZnodeTree();
+            foreach (var (path, znode) in value.Znodes) Tree.Put(path, znode);
+            foreach (var (number, session) in value.Sessions) Tree.Put(number, session);
+            _consistentFromZxid = value.Until;
+            _snapshot = null;
+            HangUpAll();
+        }
+    }
+
+    // What the base class needs
+
+    /// <summary>
+    /// The base class needs this reply for clients that wait for their entry at the leader. It is
+    /// never sent, because ZooKeeper's clients wait at their own server.
+    /// </summary>
+    protected override Message NotLeader() => new Expired();
+
+    /// <inheritdoc/>
+    protected override string Label(Transaction transaction) => ZooKeeperLabels.Of(transaction);
 }

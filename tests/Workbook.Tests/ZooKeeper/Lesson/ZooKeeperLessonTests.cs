@@ -75,7 +75,7 @@ public sealed class ZooKeeperLessonTests
         {
             FileReply? reply = null;
             zk.DoAndWait("c1", async client =>
-                reply = await client.CallOutside<FileReply>(FileServer.Machine, new WriteFile("tasks", epoch)));
+                reply = await client.CallOutside(FileServer.Machine, new WriteFile("tasks", epoch)));
             return reply!.IsOk;
         }
     }

@@ -5,7 +5,7 @@ namespace Workbook.ZooKeeper;
 
 /// <summary>Writes a file. Only the order of writes matters, so it has no contents.</summary>
 /// <param name="Epoch">The epoch of the coordinator that writes.</param>
-public sealed record WriteFile(string Name, long Epoch) : Message;
+public sealed record WriteFile(string Name, long Epoch) : Message, IRequest<FileReply>;
 
 /// <summary>Says whether a write succeeded.</summary>
 public sealed record FileReply(bool IsOk) : Message;

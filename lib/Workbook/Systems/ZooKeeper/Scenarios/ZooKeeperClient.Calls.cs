@@ -11,33 +11,41 @@ public sealed partial class ZooKeeperClient
     private ErrorCode _lastError;
 
     /// <summary>Creates a znode; the reply has its path.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
         MakeRequest(new Create(TakeNextXid(), path, CheckText(data), flags));
 
     /// <summary>Deletes a znode if it has the given version; −1 matches any version.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> Delete(string path, int version = -1) =>
         MakeRequest(new Delete(TakeNextXid(), path, version));
 
     /// <summary>Sets what a znode holds if it has that version; −1 is any.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> SetData(string path, string data, int version = -1) =>
         MakeRequest(new SetData(TakeNextXid(), path, CheckText(data), version));
 
     /// <summary>Asks whether a znode exists. The watch is set even if it does not.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> Exists(string path, Watch? watch = null) =>
         MakeRequest(new Exists(TakeNextXid(), path, watch is not null), watch);
 
     /// <summary>Reads a znode's data.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> GetData(string path, Watch? watch = null) =>
         MakeRequest(new GetData(TakeNextXid(), path, watch is not null), watch);
 
     /// <summary>The names of a znode's children.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> GetChildren(string path, Watch? watch = null) =>
         MakeRequest(new GetChildren(TakeNextXid(), path, watch is not null), watch);
 
     /// <summary>Makes later reads see every write that finished before this call.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> Sync(string path = "/") => MakeRequest(new Sync(TakeNextXid(), path));
 
     /// <summary>Ends the session; its ephemeral znodes go at once.</summary>
+    /// <seealso cref="SubmitRequest"/>
     public Task<ZooKeeperReply> Close() => MakeRequest(new CloseSession(TakeNextXid()));
 
     private Task<ZooKeeperReply> MakeRequest(Request request, Watch? watch = null)

@@ -215,7 +215,7 @@ public static class ZooKeeperStories
 
         static Task WriteState(ZooKeeperClient client, long epoch)
         {
-            var fileWrite = client.CallOutside<FileReply>(FileServer.Machine, new WriteFile("state", epoch));
+            var fileWrite = client.CallOutside(FileServer.Machine, new WriteFile("state", epoch));
             var znodeWrite = client.SetData("/mr/state", client.Self.Name);
             return Task.WhenAll(fileWrite, znodeWrite);
         }
