@@ -36,13 +36,11 @@ public sealed record Step(Verb Verb, string Key, long Number = 0)
     }
 }
 
-/// <summary>
-/// A record's value, and the transaction that wrote it. The writer of an initial value is null.
-/// </summary>
+/// <summary>A record's value, and the transaction that wrote it; null at first.</summary>
 public sealed record Cell(long Number, string? Writer = null);
 
 /// <summary>A client wants to begin a transaction.</summary>
-public sealed record Begin : Message;
+public sealed record Begin : Message, IRequest<Begun>;
 
 /// <summary>The coordinator gives it a name that is never used again.</summary>
 public sealed record Begun(string Transaction) : Message;
@@ -52,9 +50,7 @@ public sealed record Begun(string Transaction) : Message;
 /// <param name="Step">The operation.</param>
 public sealed record Execute(string Transaction, int Number, Step Step) : Message;
 
-/// <summary>
-/// The server has executed the operation, but no other transaction can see it yet.
-/// </summary>
+/// <summary>The operation is done, but no other transaction can see it yet.</summary>
 /// <param name="Result">The value that this transaction sees now.</param>
 /// <param name="Before">The value before the operation.</param>
 /// <param name="Session">
@@ -72,30 +68,23 @@ public sealed record Refused(string Why) : Message;
 /// <param name="Operations">The number of operations.</param>
 public sealed record Share(string Server, string? Session, int Operations);
 
-/// <summary>
-/// Asks the coordinator to commit on all servers or on none, once the client's code has finished.
-/// </summary>
-public sealed record TryToCommit(string Transaction, IReadOnlyList<Share> Shares) : Message;
+/// <summary>The client's code has finished, and it asks the coordinator to commit.</summary>
+public sealed record TryToCommit(string Transaction, IReadOnlyList<Share> Shares) : Message, IRequest<Ended>;
 
 /// <summary>The coordinator tells the client the outcome.</summary>
 public sealed record Ended(bool IsCommitted, string Transaction) : Message;
 
-/// <summary>
-/// Phase 1: the coordinator asks a server to promise that it can commit, whatever happens.
-/// </summary>
-public sealed record Prepare(string Transaction, Share Share) : Message;
+/// <summary>Phase 1: the coordinator asks a server to promise that it can commit.</summary>
+public sealed record Prepare(string Transaction, Share Share) : Message, IRequest<Vote>;
 
-/// <summary>A participant that votes yes keeps its word, even after a crash.</summary>
+/// <summary>A yes is the book's PREPARED: the server keeps its word, even after a crash.</summary>
 public sealed record Vote(bool IsYes) : Message;
 
-/// <summary>Phase 2: the decision to commit or abort.</summary>
-public sealed record Decide(string Transaction, bool IsCommitted) : Message;
+/// <summary>Phase 2: the decision, which is the book's COMMIT or ABORT.</summary>
+public sealed record Decide(string Transaction, bool IsCommitted) : Message, IRequest<Acknowledged>;
 
 /// <summary>The server acknowledges the decision, and will not ask for it.</summary>
 public sealed record Acknowledged : Message;
 
-/// <summary>
-/// A server that has voted yes and hears nothing asks what was decided. The answer is a
-/// <see cref="Decide"/>.
-/// </summary>
-public sealed record Inquire(string Transaction) : Message;
+/// <summary>A server that has voted yes and hears nothing asks what was decided.</summary>
+public sealed record Inquire(string Transaction) : Message, IRequest<Decide>;

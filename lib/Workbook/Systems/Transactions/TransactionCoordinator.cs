@@ -11,9 +11,6 @@ namespace Workbook.Transactions;
 /// </summary>
 internal abstract record CoordinatorEntry;
 
-/// <summary>The coordinator has restarted, or its group has a new leader.</summary>
-internal sealed record CoordinatorBegins : CoordinatorEntry;
-
 /// <summary>The commit point of a transaction.</summary>
 internal sealed record Committed(string Transaction, IReadOnlyList<string> Servers) : CoordinatorEntry;
 
@@ -21,13 +18,10 @@ internal sealed record Committed(string Transaction, IReadOnlyList<string> Serve
 internal sealed record Finished(string Transaction) : CoordinatorEntry;
 
 /// <summary>
-/// The coordinator makes all servers commit a transaction, or none (two-phase commit, §9.6.3).
-/// First it asks each server to prepare. If all vote yes, it logs the commit, and repeats it until
-/// every server has acknowledged it. Otherwise it aborts, and logs nothing. A <em>life</em> is the
-/// time from one boot or election to the next.
+/// The coordinator makes all servers commit a transaction, or none (two-phase commit, §9.6.3). The
+/// book calls the servers <em>workers</em>. The base class only provides the log.
 /// </summary>
 /// <param name="groups">The machines of each server.</param>
-/// <param name="options">The timeouts.</param>
 internal sealed class TransactionCoordinator(Groups groups, TransactionRules rules, TransactionOptions options)
     : GroupMember<CoordinatorEntry>(groups)
 {
@@ -36,15 +30,111 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
 
     private const int MaxAttempts = 4;
 
+    /// <summary>The commits in the log that are not finished. They survive a crash.</summary>
     private readonly SortedDictionary<string, Committed> _commitsByTransaction = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Task<bool>> _decisionsByTransaction = [];
-    private readonly bool _isRuleOff = rules != TransactionRules.All;
     private int _transactionCount;
 
-    /// <summary>The committed transactions that some server has not acknowledged yet.</summary>
-    public IEnumerable<string> UnacknowledgedCommits => _commitsByTransaction.Keys;
+    protected override void Serve(Message message, Sender from)
+    {
+        switch (message)
+        {
+            case Begin:
+                from.Reply(new Begun(TakeNextName()));
+                break;
+            case TryToCommit request:
+                var outcome = DecideOnce(request);
+                if (outcome is not null) Spawn(async () => from.Reply(new Ended(await outcome, request.Transaction)));
+                break;
+            case Inquire inquire:
+                OnInquire(inquire.Transaction, from);
+                break;
+        }
+    }
 
-    /// <inheritdoc/>
+    private async Task<bool> RunTwoPhaseCommit(TryToCommit request)
+    {
+        var name = request.Transaction;
+        IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
+
+        // Phase 1: every server must prepare, and vote yes. An abort needs no log entry.
+        var votes = await Task.WhenAll(request.Shares.Select(share => AskForVote(name, share)));
+        if (votes.Contains(false))
+        {
+            AssertInvariant(!_commitsByTransaction.ContainsKey(name));
+            foreach (var server in servers) Spawn(() => Ask(server, new Decide(name, IsCommitted: false)));
+            return false;
+        }
+
+        // The commit point: once this entry is in the log, the transaction has committed.
+        var committed = new Committed(name, servers);
+        if (Obeys(rules.ForceDecision, orNote: new DecisionKeptInMemory(name)))
+            await ForceToLog(committed, LifeOf(name));
+        else
+            Apply(committed);
+
+        // Phase 2: tell the servers. The client need not wait for that.
+        Spawn(() => AnnounceCommit(committed));
+        return true;
+    }
+
+    /// <summary>A server that stays silent for several attempts counts as a no.</summary>
+    private async Task<bool> AskForVote(string name, Share share)
+    {
+        var attempts = 0;
+        var vote = await Ask(share.Server, new Prepare(name, share), ShouldRetry);
+        return vote is { IsYes: true };
+
+        bool ShouldRetry()
+        {
+            attempts++;
+            return attempts < MaxAttempts;
+        }
+    }
+
+    /// <summary>
+    /// Sends the commit to all servers until each has acknowledged it. Only then may the
+    /// coordinator forget it, because a server that asks after that is told to abort.
+    /// </summary>
+    private async Task AnnounceCommit(Committed committed)
+    {
+        var life = LifeStartIndex;
+        var commit = new Decide(committed.Transaction, IsCommitted: true);
+        var acks = await Task.WhenAll(committed.Servers.Select(server => Ask(server, commit, ShouldRetry)));
+        if (life != LifeStartIndex) return;
+
+        if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
+        AssertInvariant(!acks.Contains(null));
+        await ForceToLog(new Finished(committed.Transaction), life);
+
+        bool ShouldRetry() => life == LifeStartIndex && rules.ForgetAfterAllAcks;
+    }
+
+    /// <summary>A prepared server asks for the outcome. No record means abort.</summary>
+    private void OnInquire(string name, Sender from)
+    {
+        if (_commitsByTransaction.ContainsKey(name))
+        {
+            from.Reply(new Decide(name, IsCommitted: true));
+        }
+        else if (_decisionsByTransaction.TryGetValue(name, out var decision))
+        {
+            // While votes still come in there is no answer yet.
+            if (decision.IsCompleted) from.Reply(new Decide(name, decision.Result));
+        }
+        else if (LifeOf(name) <= LifeStartIndex)
+        {
+            Note($"has no record of {name}, so {from.Node} must abort");
+            from.Reply(new Decide(name, IsCommitted: false));
+        }
+    }
+
+    private Task<TReply?> Ask<TReply>(string server, IRequest<TReply> request, Func<bool>? shouldRetry = null)
+        where TReply : Message => Ask<TReply>(server, (Message)request, options.RetryAfter, shouldRetry);
+
+    // Recovery. The coordinator is one machine or a Raft group, and its memory lasts for one life:
+    // from one boot or election to the next. LifeStartIndex is the number of the current life.
+
     protected override CoordinatorEntry LifeStartEntry { get; } = new CoordinatorBegins();
 
     /// <summary>Resends the logged commits, because some servers may have missed them.</summary>
@@ -55,45 +145,10 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         foreach (var committed in _commitsByTransaction.Values) Spawn(() => AnnounceCommit(committed));
     }
 
-    /// <inheritdoc/>
     protected override void Apply(CoordinatorEntry entry)
     {
         if (entry is Committed committed) _commitsByTransaction[committed.Transaction] = committed;
         if (entry is Finished finished) _commitsByTransaction.Remove(finished.Transaction);
-    }
-
-    /// <inheritdoc/>
-    protected override void Serve(Message message, Sender from)
-    {
-        switch (message)
-        {
-            case Begin:
-                _transactionCount++;
-                var name = LifeStartIndex == 1 ? $"T{_transactionCount}" : $"T{_transactionCount}.{LifeStartIndex}";
-                from.Reply(new Begun(name));
-                break;
-            case TryToCommit request:
-                var outcome = DecideOnce(request);
-                if (outcome is not null) Spawn(async () => from.Reply(new Ended(await outcome, request.Transaction)));
-                break;
-            case Inquire inquire:
-                // While votes still come in there is no answer yet.
-                if (_commitsByTransaction.ContainsKey(inquire.Transaction))
-                {
-                    from.Reply(new Decide(inquire.Transaction, IsCommitted: true));
-                }
-                else if (_decisionsByTransaction.TryGetValue(inquire.Transaction, out var decision))
-                {
-                    if (decision.IsCompleted) from.Reply(new Decide(inquire.Transaction, decision.Result));
-                }
-                else if (LifeOf(inquire.Transaction) <= LifeStartIndex)
-                {
-                    Note($"has no record of {inquire.Transaction}, so {from.Node} must abort");
-                    from.Reply(new Decide(inquire.Transaction, IsCommitted: false));
-                }
-
-                break;
-        }
     }
 
     /// <summary>
@@ -111,70 +166,31 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         return decision;
     }
 
-    /// <summary>
-    /// The life in which a transaction began, which is part of its name: <c>T3.7</c> began in life
-    /// 7, and <c>T3</c> in life 1. A later life than the current one belongs to a newer leader, so
-    /// this coordinator knows nothing about its transactions.
-    /// </summary>
-    private static long LifeOf(string transaction) =>
-        transaction.Split('.') is [_, var life] ? long.Parse(life, CultureInfo.InvariantCulture) : 1;
-
-    private async Task<bool> RunTwoPhaseCommit(TryToCommit request)
+    /// <summary><c>T3.7</c> is a transaction of life 7, and <c>T3</c> one of life 1.</summary>
+    private string TakeNextName()
     {
-        var name = request.Transaction;
-        var life = LifeStartIndex;
-        var votes = await Task.WhenAll(request.Shares.Select(share => AskForVote(name, share)));
-        IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
-        if (!votes.All(isYes => isYes))
-        {
-            Assert(_isRuleOff || !_commitsByTransaction.ContainsKey(name));
-            foreach (var server in servers)
-                Spawn(() => Ask<Acknowledged>(server, new Decide(name, IsCommitted: false), options.RetryAfter));
-            return false;
-        }
-
-        var committed = new Committed(name, servers);
-        if (rules.ForceDecision) await ForceToLog(committed, life);
-        else Apply(committed);
-        if (!rules.ForceDecision) Note(new DecisionKeptInMemory(name));
-        Spawn(() => AnnounceCommit(committed));
-        return true;
+        _transactionCount++;
+        return LifeStartIndex == 1 ? $"T{_transactionCount}" : $"T{_transactionCount}.{LifeStartIndex}";
     }
 
-    private async Task<bool> AskForVote(string name, Share share)
+    /// <summary>A later life than the current one belongs to a newer leader.</summary>
+    private static long LifeOf(string transaction)
     {
-        var attempts = 0;
-        var vote = await Ask<Vote>(share.Server, new Prepare(name, share), options.RetryAfter, ShouldRetry);
-        return vote is { IsYes: true };
-
-        bool ShouldRetry()
-        {
-            attempts++;
-            return attempts < MaxAttempts;
-        }
+        var dot = transaction.IndexOf('.', StringComparison.Ordinal);
+        return dot < 0 ? 1 : long.Parse(transaction.AsSpan(dot + 1), CultureInfo.InvariantCulture);
     }
 
-    /// <summary>
-    /// Sends the commit to all servers until each has acknowledged it. Only then may the
-    /// coordinator forget it.
-    /// </summary>
-    private async Task AnnounceCommit(Committed committed)
-    {
-        var life = LifeStartIndex;
-        var commit = new Decide(committed.Transaction, IsCommitted: true);
-        var acks = await Task.WhenAll(committed.Servers.Select(server =>
-            Ask<Acknowledged>(server, commit, options.RetryAfter, ShouldRetry)));
-        if (life != LifeStartIndex) return;
-        if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
+    // For checks and pictures.
 
-        // A server that asks after this is told to abort, so none may still need to ask.
-        Assert(_isRuleOff || !acks.Contains(null));
-        await ForceToLog(new Finished(committed.Transaction), life);
+    protected override bool AreAllRulesOn { get; } = rules == TransactionRules.All;
 
-        bool ShouldRetry() => life == LifeStartIndex && rules.ForgetAfterAllAcks;
-    }
+    /// <summary>The committed transactions that some server has not acknowledged yet.</summary>
+    public IEnumerable<string> UnacknowledgedCommits => _commitsByTransaction.Keys;
 
     /// <summary><c>tc, 1 decision not yet known to all</c></summary>
     public override string ToString() =>
         $"{Self}, {Words.Count(_commitsByTransaction.Count, "decision")} not yet known to all";
 }
+
+/// <summary>The coordinator has restarted, or its group has a new leader.</summary>
+internal sealed record CoordinatorBegins : CoordinatorEntry;

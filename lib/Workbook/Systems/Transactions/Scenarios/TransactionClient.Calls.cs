@@ -20,6 +20,7 @@ public sealed partial class TransactionClient
     /// <param name="code">The transaction's code.</param>
     /// <returns>Whether it committed, or null if the outcome is unknown.</returns>
     /// <exception cref="InvalidOperationException">The code did not await a call.</exception>
+    /// <seealso cref="RunTransaction"/>
     public Task<bool?> Run(Func<Transaction, Task> code) => Run(code, name: null);
 
     /// <param name="name">The transaction's name in a report; null for none.</param>
@@ -38,6 +39,7 @@ public sealed partial class TransactionClient
 
     /// <summary>Runs a transaction once, without a retry.</summary>
     /// <inheritdoc cref="Run(Func{Transaction, Task})"/>
+    /// <seealso cref="RunAttempt"/>
     public Task<bool?> RunOnce(Func<Transaction, Task> code) => RunAndRecord(code, maxAttempts: 1, name: null);
 
     private async Task<bool?> RunAndRecord(Func<Transaction, Task> code, int maxAttempts, string? name)
@@ -57,13 +59,16 @@ public sealed partial class Transaction
     internal TransactionCalls Calls { get; } = new();
 
     /// <summary>Reads a record, including this transaction's own changes.</summary>
+    /// <seealso cref="TransactionClient.ExecuteStep"/>
     public Task<long> Get(string key) => ExecuteInTurn(new Step(Verb.Get, key));
 
     /// <summary>Puts a number into a record.</summary>
+    /// <seealso cref="TransactionClient.ExecuteStep"/>
     public Task Put(string key, long number) => ExecuteInTurn(new Step(Verb.Put, key, number));
 
     /// <summary>Adds to a record.</summary>
     /// <returns>The record's new value.</returns>
+    /// <seealso cref="TransactionClient.ExecuteStep"/>
     public Task<long> Add(string key, long number) => ExecuteInTurn(new Step(Verb.Add, key, number));
 
     /// <summary>Steps run one at a time, because a server remembers only the last one.</summary>
