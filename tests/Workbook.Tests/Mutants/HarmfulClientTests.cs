@@ -24,9 +24,7 @@ public sealed class HarmfulClientTests
             "if (name != \"\") return hello.Certificate; //"),
         ["ChainReplication"] = () => CacheGets("ChainReplication/ChainClient.cs"),
         ["Cops"] = () => Cache(
-            "Cops/CopsClient.cs",
-            "private async Task<Stored[]> ReadKeys(IReadOnlyList<string> keys, bool isTransaction)",
-            key: "string.Join(' ', keys)", "keys, isTransaction"),
+            "Cops/CopsClient.cs", "private async Task<Stored> RunGet(string key)", key: "key", "key"),
         ["Craq"] = () => Mutant.Of("Craq/CraqClient.cs", "protected override NodeId PickServer(", $"""
             protected override async {Attempt} => request is Clusters.Get
                 ? await WeakGet(request.Key, Configuration.Head, Consistency.Eventual, atMost)

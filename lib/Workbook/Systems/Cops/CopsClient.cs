@@ -31,112 +31,62 @@ public sealed partial class CopsClient : ScriptedProcess<CopsClient>
     /// <summary>The datacenter that this client uses.</summary>
     public string Datacenter { get; private set; }
 
-    /// <summary>
-    /// The nearest dependencies of the client's next put. Versions that these already depend on are
-    /// left out.
-    /// </summary>
+    /// <summary>The nearest dependencies of the client's next put (§4.3).</summary>
     public IReadOnlyList<Dependency> Context => _nearest;
 
-    /// <summary>The number of keys that its get transactions have read a second time.</summary>
-    internal int SecondRounds { get; private set; }
-
-    /// <summary>The number of times that its get transactions have started over.</summary>
-    internal int TransactionRestarts { get; private set; }
-
     /// <summary>
-    /// Writes a value, and returns its version. The put depends on everything before it, so it
-    /// becomes the only nearest dependency.
+    /// <c>put</c> (§4.4): sends the value with the context's dependencies. The put depends on
+    /// everything before it, so it becomes the only nearest dependency.
     /// </summary>
-    private async Task<Stamp> WriteKey(string key, string value)
+    private async Task<Stamp> RunPut(string key, string value)
     {
         _putCount++;
         var dependencies = _dependenciesByKey.Select(seen => new Dependency(seen.Key, seen.Value)).ToList();
         var request = new PutAfter(key, value, [.. _nearest], dependencies, UniqueName, _putCount);
-        var written = await CallServer<Written>(key, request);
+        var written = await CallServer(key, request);
         _nearest.Clear();
         AddToContext(key, written.Version);
         return written.Version;
     }
 
-    /// <summary>Waits until the new datacenter has every version that this client has seen.</summary>
-    private async Task ChangeDatacenter(string datacenter)
+    /// <summary><c>get</c> (§4.5): reads the latest version, and adds it to the context.</summary>
+    private async Task<Stored> RunGet(string key)
     {
-        Datacenter = _placement.CheckDatacenter(datacenter);
-        if (!_rules.CheckContextAfterMove)
-        {
-            Note($"moves to {datacenter} without waiting for its context");
-            return;
-        }
-
-        foreach (var dependency in _nearest.ToList())
-            await CallServer<Visible>(dependency.Key, new DepCheck(dependency));
+        var found = await GetLatest(key);
+        UpdateContext(key, found.Stored);
+        return found.Stored;
     }
 
-    /// <summary>A get of one key, or a get transaction (<c>get_trans</c>, §4.6).</summary>
-    private async Task<Stored[]> ReadKeys(IReadOnlyList<string> keys, bool isTransaction)
-    {
-        var results = await TryFetchVersions(keys, isTransaction);
-        while (results is null)
-        {
-            TransactionRestarts++;
-            results = await TryFetchVersions(keys, isTransaction);
-        }
-
-        foreach (var (key, stored) in keys.Zip(results))
-        {
-            if (stored.Value is null || !_rules.DependOnGets) continue;
-            foreach (var dependency in stored.Dependencies) AddDependency(dependency);
-            AddToContext(key, stored.Version);
-        }
-
-        return results;
-    }
-
-    /// <summary>
-    /// Reads the keys in up to two rounds (§4.6). The first round gets each key's newest version.
-    /// One of these may depend on a later version of another key than the first round found. A
-    /// transaction then reads exactly that version in a second round.
-    /// </summary>
-    /// <returns>
-    /// Null if the second round takes so long that the version it needs may be gone. The caller
-    /// then starts again (§5.1).
-    /// </returns>
-    private async Task<Stored[]?> TryFetchVersions(IReadOnlyList<string> keys, bool isTransaction)
+    /// <summary><c>get_trans</c> (§4.6): reads several keys in at most two rounds.</summary>
+    /// <returns>Null if it takes so long that a needed version may be gone (§5.1).</returns>
+    private async Task<Stored[]?> TryGetTransaction(IReadOnlyList<string> keys)
     {
         var deadline = Now + _options.KeepOldFor;
-        var firstRound = keys.Select(key => CallServer<Found>(key, new GetByVersion(key, Version: null)));
-        var replies = await Task.WhenAll(firstRound);
+
+        // The first round gets the latest version of all keys, in parallel.
+        var replies = await Task.WhenAll(keys.Select(GetLatest));
         var results = replies.Select(reply => reply.Stored).ToArray();
 
-        for (var index = 0; isTransaction && index < keys.Count; index++)
+        // The second round gets the causally correct version of each key that came back too old.
+        for (var index = 0; index < keys.Count; index++)
         {
             var key = keys[index];
-            var neededVersion = FindNeededVersion(key, keys, results);
-            if (neededVersion == results[index].Version) continue;
-            if (!_rules.SecondRound)
-            {
-                Note($"does not read {key} again, although another result needs a newer one");
+            var correctVersion = FindCausallyCorrectVersion(key, keys, results);
+            if (correctVersion == results[index].Version) continue;
+            if (!Obeys(_rules.SecondRound, $"does not read {key} again, although another result needs a newer one"))
                 continue;
-            }
 
-            if (!_rules.ExactVersion) Note($"asks for the newest {key} instead of version {neededVersion.Time}");
-            var server = _placement.ServerOf(key, Datacenter);
-            var request = new GetByVersion(key, _rules.ExactVersion ? neededVersion : null);
-            var attempts = new AttemptGroup();
-            Found? reply = null;
-            while (reply is null && Now < deadline)
-                reply = await Call<Found>(server, request, _options.RetryAfter, attempts);
-            if (reply is null) return null;
-
-            results[index] = reply.Stored;
+            if (await TryGetVersion(key, correctVersion, deadline) is not { } found) return null;
+            results[index] = found.Stored;
             SecondRounds++;
         }
 
+        foreach (var (key, stored) in keys.Zip(results)) UpdateContext(key, stored);
         return results;
     }
 
-    /// <summary>The version of a key that is consistent with all results so far.</summary>
-    private static Stamp FindNeededVersion(string key, IReadOnlyList<string> keys, Stored[] results)
+    /// <summary>The paper's <c>ccv</c>: a key's highest version that any result needs.</summary>
+    private static Stamp FindCausallyCorrectVersion(string key, IReadOnlyList<string> keys, Stored[] results)
     {
         // The other results may depend on a newer version of this key. That version is already in
         // this datacenter, or else they would not be visible.
@@ -147,6 +97,37 @@ public sealed partial class CopsClient : ScriptedProcess<CopsClient>
         // A key that is named twice must get the same version both times.
         var readVersions = results.Where((_, index) => keys[index] == key).Select(stored => stored.Version);
         return dependencyVersions.Concat(readVersions).Max()!;
+    }
+
+    private Task<Found> GetLatest(string key) => CallServer(key, new GetByVersion(key, Version: null));
+
+    private async Task<Found?> TryGetVersion(string key, Stamp version, Instant deadline)
+    {
+        var isExact = Obeys(_rules.ExactVersion, $"asks for the newest {key} instead of version {version.Time}");
+        var request = new GetByVersion(key, isExact ? version : null);
+        var server = _placement.ServerOf(key, Datacenter);
+        var attempts = new AttemptGroup();
+        Found? reply = null;
+        while (reply is null && Now < deadline) reply = await Call(server, request, _options.RetryAfter, attempts);
+        return reply;
+    }
+
+    /// <summary>A get transaction that takes too long starts again (§5.1).</summary>
+    private async Task<Stored[]> RunGetTransaction(IReadOnlyList<string> keys)
+    {
+        while (true)
+        {
+            if (await TryGetTransaction(keys) is { } results) return results;
+            TransactionRestarts++;
+        }
+    }
+
+    /// <summary>Later puts depend on a version that was read, and on its dependencies.</summary>
+    private void UpdateContext(string key, Stored stored)
+    {
+        if (stored.Value is null || !_rules.DependOnGets) return;
+        foreach (var dependency in stored.Dependencies) AddDependency(dependency);
+        AddToContext(key, stored.Version);
     }
 
     private void AddToContext(string key, Stamp version)
@@ -164,6 +145,16 @@ public sealed partial class CopsClient : ScriptedProcess<CopsClient>
     }
 
     /// <summary>Asks the key's server in this datacenter, and retries until it answers.</summary>
-    private Task<TReply> CallServer<TReply>(string key, Message request) where TReply : Message =>
-        CallWithRetry<TReply>(_placement.ServerOf(key, Datacenter), request, _options.RetryAfter);
+    private Task<TReply> CallServer<TReply>(string key, IRequest<TReply> request) where TReply : Message =>
+        CallWithRetry(_placement.ServerOf(key, Datacenter), request, _options.RetryAfter);
+
+    /// <summary>Not in the paper: moves, and waits until the context has arrived there.</summary>
+    private async Task ChangeDatacenter(string datacenter)
+    {
+        Datacenter = _placement.CheckDatacenter(datacenter);
+        if (!Obeys(_rules.CheckContextAfterMove, orNote: $"moves to {datacenter} without waiting for its context"))
+            return;
+
+        foreach (var dependency in _nearest.ToList()) await CallServer(dependency.Key, new DepCheck(dependency));
+    }
 }

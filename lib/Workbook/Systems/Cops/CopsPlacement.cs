@@ -3,9 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Cops;
 
-/// <summary>
-/// The placement of keys on servers. A key has the same server number in every datacenter.
-/// </summary>
+/// <summary>Places each key on the server with the same number in every datacenter.</summary>
 /// <param name="Datacenters">The names of the datacenters: A, B…</param>
 /// <param name="Servers">The number of servers per datacenter.</param>
 public sealed record CopsPlacement(IReadOnlyList<string> Datacenters, int Servers)

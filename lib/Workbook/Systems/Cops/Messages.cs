@@ -26,17 +26,11 @@ public sealed record Dependency(string Key, Stamp Version)
     public override string ToString() => $"{Key} ({Version})";
 }
 
-/// <summary>
-/// A value with its version and all its dependencies. The list has only the latest needed version
-/// of each key.
-/// </summary>
+/// <summary>A value, its version, and the latest needed version of each key.</summary>
 public sealed record Stored(string? Value, Stamp Version, IReadOnlyList<Dependency> Dependencies);
 
-/// <summary>
-/// A client reads a version of a key, or the newest if it names none (<c>get_by_version</c>, §4.2).
-/// The reply is <see cref="Found"/>.
-/// </summary>
-public sealed record GetByVersion(string Key, Stamp? Version) : Message;
+/// <summary><c>get_by_version</c> (§4.2): reads a version, or the latest for null.</summary>
+public sealed record GetByVersion(string Key, Stamp? Version) : Message, IRequest<Found>;
 
 /// <summary>The value of a key, with its version and dependencies.</summary>
 public sealed record Found(Stored Stored, string Key) : Message;
@@ -45,27 +39,20 @@ public sealed record Found(Stored Stored, string Key) : Message;
 /// <param name="Nearest">The nearest dependencies, without those that they already imply.</param>
 /// <param name="Dependencies">All dependencies, including the indirect ones.</param>
 /// <param name="Client">The client that writes.</param>
-/// <param name="Number">
-/// The number of the client's put, so that the server can detect a duplicate.
-/// </param>
+/// <param name="Number">The number of the client's put, which reveals a duplicate.</param>
 public sealed record PutAfter(
     string Key, string Value, IReadOnlyList<Dependency> Nearest, IReadOnlyList<Dependency> Dependencies,
-    string Client, int Number) : Message;
+    string Client, int Number) : Message, IRequest<Written>;
 
 /// <summary>The server has stored the write under this version.</summary>
 public sealed record Written(Stamp Version) : Message;
 
-/// <summary>
-/// A server replicates a write to another datacenter. The reply comes when readers can see the
-/// write there.
-/// </summary>
-public sealed record Replicate(string Key, Stored Stored, IReadOnlyList<Dependency> Nearest) : Message;
+/// <summary>A <c>put_after</c> to another datacenter, answered once it is visible there.</summary>
+public sealed record Replicate(string Key, Stored Stored, IReadOnlyList<Dependency> Nearest)
+    : Message, IRequest<Written>;
 
-/// <summary>
-/// A server asks another in its datacenter whether a version has arrived (<c>dep_check</c>). The
-/// reply comes when it has.
-/// </summary>
-public sealed record DepCheck(Dependency Dependency) : Message;
+/// <summary><c>dep_check</c> (§4.4): the key's server replies once it has that version.</summary>
+public sealed record DepCheck(Dependency Dependency) : Message, IRequest<Visible>;
 
 /// <summary>The version has arrived.</summary>
 public sealed record Visible : Message;

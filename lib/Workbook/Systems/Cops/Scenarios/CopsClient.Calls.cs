@@ -15,6 +15,12 @@ public sealed partial class CopsClient
     /// <summary>Whether one of its operations is still running.</summary>
     public bool IsBusy => !_lastOperation.IsCompleted;
 
+    /// <summary>The number of keys that its get transactions have read a second time.</summary>
+    internal int SecondRounds { get; private set; }
+
+    /// <summary>The number of times that its get transactions have started over.</summary>
+    internal int TransactionRestarts { get; private set; }
+
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
     public string NewValue()
     {
@@ -23,32 +29,36 @@ public sealed partial class CopsClient
     }
 
     /// <summary>Writes a value, which depends on everything that this client has seen.</summary>
+    /// <seealso cref="RunPut"/>
     public Task Put(string key, string value) => RunInTurn(() =>
-        RunObserved(new PutCall(UniqueName, CheckText(key), CheckText(value)), () => WriteKey(key, value)));
+        RunObserved(new PutCall(UniqueName, CheckText(key), CheckText(value)), () => RunPut(key, value)));
 
     /// <summary>Reads a key.</summary>
     /// <returns>The value, or null if the key has none yet.</returns>
-    public async Task<string?> Get(string key) => (await ReadInTurn([key], isTransaction: false))[0];
+    /// <seealso cref="RunGet"/>
+    public async Task<string?> Get(string key) => (await ReadInTurn([key], async () => [await RunGet(key)]))[0];
 
     /// <summary>Reads several keys as they were at one moment (<c>get_trans</c>, §4.6).</summary>
+    /// <seealso cref="TryGetTransaction"/>
     public Task<IReadOnlyList<string?>> GetTransaction(params IReadOnlyList<string> keys) =>
-        ReadInTurn(keys, isTransaction: true);
+        ReadInTurn(keys, () => RunGetTransaction(keys));
 
     /// <summary>
     /// Moves to another datacenter, and waits until that has every version that this client has
     /// seen.
     /// </summary>
     /// <exception cref="ArgumentException">There is no such datacenter.</exception>
+    /// <seealso cref="ChangeDatacenter"/>
     public Task MoveTo(string datacenter) => RunInTurn(async () =>
     {
         await ChangeDatacenter(datacenter);
         return Datacenter;
     });
 
-    private async Task<IReadOnlyList<string?>> ReadInTurn(IReadOnlyList<string> keys, bool isTransaction)
+    private async Task<IReadOnlyList<string?>> ReadInTurn(IReadOnlyList<string> keys, Func<Task<Stored[]>> read)
     {
         var call = new GetCall(UniqueName, keys);
-        var results = await RunInTurn(() => RunObserved(call, () => ReadKeys(keys, isTransaction)));
+        var results = await RunInTurn(() => RunObserved(call, read));
         return [.. results.Select(stored => stored.Value)];
     }
 
