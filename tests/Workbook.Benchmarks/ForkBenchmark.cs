@@ -21,7 +21,8 @@ internal static class ForkBenchmark
         ("Raft forgets a vote", "Raft/RaftServer.RequestVote.cs", "VotedFor = request.CandidateId;", ""),
         ("Paxos forgets a promise", "Paxos/PaxosAcceptor.cs", "Promised = number;", ""),
         ("FaRM never validates", "Farm/FarmMachine.Transactions.cs", "if (!_rules.ValidateReads)", "if (true)"),
-        ("Spanner reads too early", "Spanner/SpannerClient.cs", "? _clock.Now().Latest", "? _clock.Now().Earliest"),
+        ("Spanner reads too early", "Spanner/SpannerClient.cs",
+            "return _clock.Now().Latest", "return _clock.Now().Earliest"),
         ("COPS forgets its reads", "Cops/CopsClient.cs", "AddToContext(key, stored.Version);", ""),
     ];
 

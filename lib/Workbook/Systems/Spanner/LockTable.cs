@@ -32,13 +32,8 @@ internal sealed class LockTable(Func<Ticket, bool> tryWound)
     /// <summary>Takes a lock, or waits for it.</summary>
     /// <param name="key">The record.</param>
     /// <param name="ticket">The transaction.</param>
-    /// <param name="isExclusive">
-    /// Whether the lock is for writing. Many transactions may share a lock for reading.
-    /// </param>
-    /// <returns>
-    /// True when the lock is granted, or false if the transaction lost all its locks while it
-    /// waited.
-    /// </returns>
+    /// <param name="isExclusive">Whether it is a write lock. Read locks are shared.</param>
+    /// <returns>True once it is granted; false if the transaction is wounded first.</returns>
     public Task<bool> Acquire(string key, Ticket ticket, bool isExclusive)
     {
         if (!_locks.TryGetValue(key, out var recordLock))

@@ -2,9 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>
-/// The identity of a read-write transaction. In a conflict, the older transaction wins.
-/// </summary>
+/// <summary>The identity of a read-write transaction. In a conflict, the older one wins.</summary>
 /// <param name="Name">A name that is never used again.</param>
 /// <param name="Began">The time of its client's first attempt, by the client's clock.</param>
 public sealed record Ticket(string Name, TimeSpan Began)
@@ -47,37 +45,29 @@ public sealed record Rollback(string Name) : Message;
 /// <param name="Ticket">The transaction.</param>
 /// <param name="Coordinator">The group that decides.</param>
 /// <param name="Groups">The number of participating groups.</param>
-/// <param name="Session">
-/// The session in which the transaction has read at this group, or null if it has not.
-/// </param>
+/// <param name="Session">The session of its reads at this group; null without any.</param>
 /// <param name="Writes">The transaction's writes to this group.</param>
 public sealed record CommitRequest(
-    Ticket Ticket, string Coordinator, int Groups, string? Session, IReadOnlyDictionary<string, long> Writes) : Message;
+    Ticket Ticket, string Coordinator, int Groups, string? Session, IReadOnlyDictionary<string, long> Writes)
+    : Message, IRequest<Decided>;
 
-/// <summary>
-/// A participating group sends its vote to the coordinator, and asks for the decision.
-/// </summary>
+/// <summary>A participating group sends its vote to the coordinator.</summary>
 /// <param name="Name">The transaction.</param>
 /// <param name="Group">The group that votes.</param>
-/// <param name="At">
-/// Its prepare timestamp, above which it has answered no reads. Null means that it votes no.
-/// </param>
-public sealed record Prepared(string Name, string Group, TimeSpan? At) : Message;
+/// <param name="At">Its prepare timestamp, or null if it votes no.</param>
+public sealed record Prepared(string Name, string Group, TimeSpan? At) : Message, IRequest<Decided>;
 
 /// <summary>The decision on a transaction, with the commit timestamp.</summary>
 public sealed record Decided(string Name, bool IsCommitted, TimeSpan At) : Message;
 
 /// <summary>Reads the past, at any replica, without a lock (§4.1.4).</summary>
-public sealed record SnapshotRead(IReadOnlyList<string> Keys, TimeSpan At) : Message;
+public sealed record SnapshotRead(IReadOnlyList<string> Keys, TimeSpan At) : Message, IRequest<SnapshotReply>;
 
 /// <summary>The values of the records as of that time.</summary>
 public sealed record SnapshotReply(IReadOnlyList<TimestampedValue> Values, SnapshotRead Request) : Message;
 
-/// <summary>
-/// A replica asks its leader to promise that no more writes will get a timestamp up to this time
-/// (§4.2.4).
-/// </summary>
-public sealed record Advance(TimeSpan To) : Message;
+/// <summary>A replica asks its leader to give all further writes a later time (§4.2.4).</summary>
+public sealed record Advance(TimeSpan To) : Message, IRequest<Advanced>;
 
 /// <summary>The promise is in the log.</summary>
 public sealed record Advanced : Message;

@@ -30,10 +30,7 @@ public sealed partial class SpannerTransaction
 
     internal SortedDictionary<string, long> Writes { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>
-    /// The participating groups. The first is the coordinator, and it is a group with writes if
-    /// there is one.
-    /// </summary>
+    /// <summary>The participants, writers first. The first one is the coordinator.</summary>
     internal IReadOnlyList<string> Groups => [.. Writes.Keys.Concat(Reads.Keys).Select(_groupOf).Distinct()];
 
     /// <summary>A record is read once, under a lock. The buffered writes don't show (§4.2.1).</summary>
@@ -86,57 +83,7 @@ public sealed partial class SpannerClient : GroupClient<SpannerClient>
         return outcome;
     }
 
-    /// <summary>A read-only transaction (§4.1.4). A key is missing if no replica answered.</summary>
-    /// <param name="name">The transaction's name; null for a read of the past.</param>
-    private async Task<Dictionary<string, TimestampedValue>> ReadVersions(
-        string? name, IReadOnlyList<string> keys, int? replica, TimeSpan? past)
-    {
-        var timestamp = past ?? ChooseReadTime();
-        var values = new Dictionary<string, TimestampedValue>();
-        if (!_rules.ReadAtLatest && past is null) Note(new OwnClockTrusted(name));
-        if (!_rules.ReadSnapshots) Note($"picks a new timestamp for each read of {name}");
-
-        foreach (var group in keys.GroupBy(_placement.GroupOf))
-        {
-            var keysPerRequest = _rules.ReadSnapshots ? group.Count() : 1;
-            foreach (var batch in group.Chunk(keysPerRequest))
-            {
-                if (!_rules.ReadSnapshots) timestamp = past ?? ChooseReadTime();
-                var reply = await AskAnyReplica(group.Key, new SnapshotRead(batch, timestamp), replica);
-                if (reply is null) break;
-                foreach (var (key, value) in batch.Zip(reply.Values)) values[key] = value;
-            }
-        }
-
-        return values;
-    }
-
-    private string TakeNextName()
-    {
-        _transactionCount++;
-        return $"{UniqueName}.{_transactionCount}";
-    }
-
-    /// <summary>
-    /// A timestamp later than every finished write, even if this client's clock is slow.
-    /// </summary>
-    private TimeSpan ChooseReadTime() => _rules.ReadAtLatest ? _clock.Now().Latest : _clock.Reading;
-
-    private async Task<SnapshotReply?> AskAnyReplica(string group, SnapshotRead read, int? replica)
-    {
-        var members = _placement.MembersOf(group);
-        var deadline = Now + _options.ClientTimeout;
-        var attempts = new AttemptGroup();
-        while (Now < deadline)
-        {
-            var target = replica is { } number ? members[number - 1] : Random.Pick(members);
-            if (await Call<SnapshotReply>(target, read, _options.RetryAfter, attempts) is { } reply) return reply;
-        }
-
-        Note(new ReadAbandoned(read.Keys));
-        return null;
-    }
-
+    /// <summary>The code reads and buffers its writes, and then the client commits.</summary>
     private async Task<bool?> RunOnce(Ticket ticket, Func<SpannerTransaction, Task> code)
     {
         var transaction = new SpannerTransaction(ticket, _placement.GroupOf, ReadWithLock);
@@ -152,31 +99,26 @@ public sealed partial class SpannerClient : GroupClient<SpannerClient>
         }
         finally
         {
-            if (!hasCodeFinished)
-            {
-                var members = transaction.Groups.SelectMany(_placement.MembersOf);
-                foreach (var member in members) Send(member, new Rollback(ticket.Name));
-            }
+            if (!hasCodeFinished) RollBack(transaction);
         }
 
         var outcome = await Commit(transaction);
         return outcome?.IsCommitted;
-
-        async Task<TimestampedValue> ReadWithLock(SpannerTransaction transaction, string key)
-        {
-            var group = _placement.GroupOf(key);
-            var reply = await Ask<Message>(group, new Read(ticket, key));
-            if (reply is not ReadReply { Value: var value, Session: var session }) throw new WoundedException();
-
-            transaction.SessionsByGroup.TryAdd(group, session);
-            if (_rules.RefuseLostLocks && transaction.SessionsByGroup[group] != session) throw new WoundedException();
-            return value;
-        }
     }
 
-    /// <summary>
-    /// Sends every group its writes, and waits for the decision of the first group.
-    /// </summary>
+    /// <summary>A read goes to the leader of the record's group, which locks it (§4.2.1).</summary>
+    private async Task<TimestampedValue> ReadWithLock(SpannerTransaction transaction, string key)
+    {
+        var group = _placement.GroupOf(key);
+        var reply = await Ask<Message>(group, new Read(transaction.Ticket, key));
+        if (reply is not ReadReply { Value: var value, Session: var session }) throw new WoundedException();
+
+        transaction.SessionsByGroup.TryAdd(group, session);
+        if (_rules.RefuseLostLocks && transaction.SessionsByGroup[group] != session) throw new WoundedException();
+        return value;
+    }
+
+    /// <summary>Chooses a coordinator, and sends every group its writes (§4.2.1).</summary>
     private async Task<Decided?> Commit(SpannerTransaction transaction)
     {
         var groups = transaction.Groups;
@@ -192,5 +134,66 @@ public sealed partial class SpannerClient : GroupClient<SpannerClient>
             var writes = transaction.Writes.Where(write => _placement.GroupOf(write.Key) == group).ToDictionary();
             return new(transaction.Ticket, coordinator, groups.Count, session, writes);
         }
+    }
+
+    private void RollBack(SpannerTransaction transaction)
+    {
+        var members = transaction.Groups.SelectMany(_placement.MembersOf);
+        foreach (var member in members) Send(member, new Rollback(transaction.Ticket.Name));
+    }
+
+    /// <summary>
+    /// A read-only transaction (§4.1.4) chooses a timestamp, s_read, and then makes snapshot reads
+    /// at that time, without locks. A key is missing from the result if no replica answered.
+    /// </summary>
+    /// <param name="name">The transaction's name; null for a read of the past.</param>
+    private async Task<Dictionary<string, TimestampedValue>> ReadVersions(
+        string? name, IReadOnlyList<string> keys, int? replica, TimeSpan? past)
+    {
+        var timestamp = past ?? ChooseReadTime(name);
+        var isSnapshot = Obeys(_rules.ReadSnapshots, orNote: $"picks a new timestamp for each read of {name}");
+        var values = new Dictionary<string, TimestampedValue>();
+        foreach (var group in keys.GroupBy(_placement.GroupOf))
+        {
+            foreach (var batch in group.Chunk(isSnapshot ? group.Count() : 1))
+            {
+                if (!isSnapshot) timestamp = past ?? ChooseReadTime(name: null);
+                var reply = await AskAnyReplica(group.Key, new SnapshotRead(batch, timestamp), replica);
+                if (reply is null) break;
+                foreach (var (key, value) in batch.Zip(reply.Values)) values[key] = value;
+            }
+        }
+
+        return values;
+    }
+
+    /// <summary>Even on a slow clock, <c>TT.now().latest</c> follows all commits.</summary>
+    private TimeSpan ChooseReadTime(string? name)
+    {
+        if (_rules.ReadAtLatest) return _clock.Now().Latest;
+
+        if (name is not null) Note(new OwnClockTrusted(name));
+        return _clock.Reading;
+    }
+
+    private async Task<SnapshotReply?> AskAnyReplica(string group, SnapshotRead read, int? replica)
+    {
+        var members = _placement.MembersOf(group);
+        var deadline = Now + _options.ClientTimeout;
+        var attempts = new AttemptGroup();
+        while (Now < deadline)
+        {
+            var target = replica is { } number ? members[number - 1] : Random.Pick(members);
+            if (await Call(target, read, _options.RetryAfter, attempts) is { } reply) return reply;
+        }
+
+        Note(new ReadAbandoned(read.Keys));
+        return null;
+    }
+
+    private string TakeNextName()
+    {
+        _transactionCount++;
+        return $"{UniqueName}.{_transactionCount}";
     }
 }

@@ -2,98 +2,24 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>
-/// A leader manages locks, assigns timestamps, and runs two-phase commit (§4.2.1). The client sends
-/// each group its writes, and each leader locks them. A participant then logs a prepare timestamp,
-/// and sends it to the coordinator as its vote. The coordinator picks a commit timestamp that is no
-/// earlier than any vote, and logs it. It announces the commit once that time has surely passed.
-/// Every boot or election changes <c>LifeStartIndex</c>, so a step that has waited checks it again.
-/// </summary>
+// A leader's part in a read-write transaction (§4.2.1): reads under locks, then two-phase commit.
+// LifeStartIndex changes with every boot or election, so a step that has waited checks it again.
 internal sealed partial class SpannerServer
 {
-    private readonly Dictionary<string, LockSession> _sessionsByTransaction = [];
-
-    // The prepared or decided transactions, which this leader may not wound by itself. The value is
-    // the coordinator to ask for an abort. It is null if this group has already asked, or if it is
-    // the coordinator and has decided to commit.
-    private readonly Dictionary<string, string?> _protectedTransactions = [];
     private readonly HashSet<string> _committingTransactions = [];
-    private readonly Dictionary<string, List<Sender>> _decisionWaiters = [];
     private readonly Dictionary<string, Votes> _votesByTransaction = [];
-    private LockTable _locks = new(tryWound: _ => false);
+    private readonly Dictionary<string, List<Sender>> _decisionWaiters = [];
 
     /// <summary>The latest timestamp that this leader has assigned, promised or seen.</summary>
     private TimeSpan _lastTimestamp;
-    private int _sessionCount;
 
-    /// <summary>A transaction that holds locks here, in memory.</summary>
-    private sealed class LockSession
-    {
-        public required string Id { get; init; }
-
-        public bool IsCommitting { get; set; }
-
-        public Instant LastHeard { get; set; }
-    }
-
-    /// <summary>The yes votes on a transaction, with their prepare timestamps.</summary>
-    private sealed class Votes
-    {
-        public Dictionary<string, TimeSpan> PrepareTimes { get; } = [];
-
-        /// <summary>
-        /// The number of other groups. It is out of reach until the client's request tells it.
-        /// </summary>
-        public int RequiredCount { get; set; } = int.MaxValue;
-
-        /// <summary>True once all have voted yes; false after a no or a timeout.</summary>
-        public TaskCompletionSource<bool> Result { get; } = new();
-
-        public void CloseIfComplete()
-        {
-            if (PrepareTimes.Count >= RequiredCount) Result.TrySetResult(true);
-        }
-    }
-
-    /// <summary>
-    /// A new leader locks the prepared transactions' records again, and asks for the decisions.
-    /// </summary>
-    protected override void BeginLife()
-    {
-        _sessionsByTransaction.Clear();
-        _protectedTransactions.Clear();
-        _committingTransactions.Clear();
-        _decisionWaiters.Clear();
-        _votesByTransaction.Clear();
-        _lastTimestamp = _loggedUpTo;
-        _locks = new LockTable(TryWound);
-        foreach (var prepare in _preparesByTransaction.Values)
-        {
-            _protectedTransactions[prepare.Name] = prepare.Coordinator;
-            _committingTransactions.Add(prepare.Name);
-
-            // The log lacks the transaction's age, so it counts as the youngest.
-            var ticket = new Ticket(prepare.Name, TimeSpan.MaxValue);
-            foreach (var key in prepare.Locks)
-                _locks.Acquire(key, ticket, isExclusive: prepare.Writes.ContainsKey(key));
-            Spawn(() => VoteYesAndAwaitDecision(prepare));
-        }
-    }
-
-    /// <inheritdoc/>
     protected override void Serve(Message message, Sender from)
     {
         switch (message)
         {
-            // A late read must not open a new session for a transaction that is committing.
+            // A late read must not take new locks for a transaction that is committing.
             case Read read when !_committingTransactions.Contains(read.Ticket.Name):
                 Spawn(() => LockAndRead(read, from));
-                break;
-            case Rollback rollback:
-                if (!_protectedTransactions.ContainsKey(rollback.Name)) CloseSession(rollback.Name);
-                break;
-            case Advance advance:
-                Spawn(() => AdvanceSafeTime(advance.To, from));
                 break;
             case CommitRequest request:
                 OnCommitRequest(request, from);
@@ -101,7 +27,148 @@ internal sealed partial class SpannerServer
             case Prepared vote:
                 OnPrepared(vote, from);
                 break;
+            case Rollback rollback when !_protectedTransactions.ContainsKey(rollback.Name):
+                CloseSession(rollback.Name);
+                break;
+            case Advance advance:
+                Spawn(() => AdvanceSafeTime(advance.To, from));
+                break;
         }
+    }
+
+    /// <summary>The leader takes a read lock, and then reads the newest version.</summary>
+    private async Task LockAndRead(Read read, Sender from)
+    {
+        var life = LifeStartIndex;
+        var session = KeepSessionAlive(read.Ticket.Name);
+        var isGranted = await AcquireLock(read.Key, read.Ticket, isExclusive: false);
+        if (life != LifeStartIndex) return;
+        from.Reply(isGranted ? new ReadReply(NewestVersionOf(read.Key), session.Id, read) : new Wounded());
+    }
+
+    private void OnCommitRequest(CommitRequest request, Sender from)
+    {
+        var name = request.Ticket.Name;
+        ReplyWhenDecided(name, from);
+        if (_outcomes.ContainsKey(name)) return;
+
+        var isFirstRequest = _committingTransactions.Add(name);
+        if (isFirstRequest) Spawn(() => Commit(request));
+    }
+
+    /// <summary>Each leader takes its write locks, and then prepares or coordinates.</summary>
+    private async Task Commit(CommitRequest request)
+    {
+        var name = request.Ticket.Name;
+        var life = LifeStartIndex;
+        var arrivalTime = clock.Now().Latest;
+        var session = _sessionsByTransaction.GetValueOrDefault(name) ?? OpenSession(name);
+        session.IsCommitting = true;
+        if (HasRefusal(name))
+        {
+            await LogAndAnnounce(new Decision(name, TimeSpan.Zero, IsCommitted: false, request.Writes), life);
+            return;
+        }
+
+        var hasAllLocks = await AcquireWriteLocks(request, session);
+        if (life != LifeStartIndex) return;
+
+        var canCommit = hasAllLocks || !Obeys(rules.RefuseLostLocks, orNote: new LostLocksAccepted(name));
+        if (request.Coordinator == group) await CoordinateCommit(request, canCommit, arrivalTime);
+        else if (canCommit) await PrepareTransaction(request);
+        else await VoteNo(request);
+    }
+
+    /// <summary>A participant chooses a prepare timestamp, and logs a prepare record.</summary>
+    private async Task PrepareTransaction(CommitRequest request)
+    {
+        var name = request.Ticket.Name;
+        _protectedTransactions[name] = request.Coordinator;
+        List<string> locks = [.. _locks.KeysLockedBy(name)];
+        var timestamp = AssignTimestamp(name, clock.Now().Latest);
+        var prepare = new Prepare(name, timestamp, request.Coordinator, request.Writes, locks);
+        await ForceToLog(prepare, LifeStartIndex);
+        await VoteYesAndAwaitDecision(prepare);
+    }
+
+    /// <summary>
+    /// The participant sends its prepare timestamp to the coordinator, and waits for the outcome.
+    /// It logs that, which applies the writes at the commit timestamp, and then releases the locks.
+    /// </summary>
+    private async Task VoteYesAndAwaitDecision(Prepare prepare)
+    {
+        var life = LifeStartIndex;
+        var outcome = await Ask(prepare.Coordinator, new Prepared(prepare.Name, group, prepare.At), IsUndecided);
+        if (outcome is null || life != LifeStartIndex) return;
+
+        AssertInvariant(prepare.Locks.SequenceEqual(_locks.KeysLockedBy(prepare.Name)));
+        _lastTimestamp = Max(_lastTimestamp, outcome.At);
+        await ForceToLog(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
+        AnnounceOutcome(outcome);
+
+        bool IsUndecided() => life == LifeStartIndex && _preparesByTransaction.ContainsKey(prepare.Name);
+    }
+
+    /// <summary>
+    /// The coordinator skips the prepare phase. It hears from all other participants, and then
+    /// chooses the commit timestamp, which the paper calls s.
+    /// </summary>
+    private async Task CoordinateCommit(CommitRequest request, bool canCommit, TimeSpan arrivalTime)
+    {
+        var name = request.Ticket.Name;
+        var life = LifeStartIndex;
+        var votes = GetOrStartVoting(name);
+        votes.RequiredCount = request.Groups - 1;
+        votes.CloseIfComplete();
+        var haveAllVotedYes = canCommit && await votes.Result.Task;
+        if (life != LifeStartIndex) return;
+
+        var isCommitted = haveAllVotedYes && TryKeepLocks(request);
+        var lowerBound = FindEarliestCommitTime(name, votes, arrivalTime);
+        var timestamp = isCommitted ? AssignTimestamp(name, lowerBound) : TimeSpan.Zero;
+        await LogAndAnnounce(new Decision(name, timestamp, isCommitted, request.Writes), life);
+    }
+
+    /// <summary>
+    /// s is no earlier than any prepare timestamp, nor than <c>TT.now().latest</c> when the commit
+    /// request arrived (the <em>Start</em> rule, §4.1.2).
+    /// </summary>
+    private TimeSpan FindEarliestCommitTime(string name, Votes votes, TimeSpan arrivalTime)
+    {
+        if (rules.CommitAfterPrepares) return votes.PrepareTimes.Values.Append(arrivalTime).Max();
+
+        foreach (var (participant, at) in votes.PrepareTimes.Where(vote => vote.Value > arrivalTime))
+            Note($"ignores that {participant} prepared {name} only at {FormatTime(at)}");
+        return arrivalTime;
+    }
+
+    /// <summary>Monotonicity (§4.1.2): each timestamp is above all earlier ones.</summary>
+    private TimeSpan AssignTimestamp(string name, TimeSpan lowerBound)
+    {
+        var timestamp = rules.MonotonicTimestamps ? Max(lowerBound, _lastTimestamp + Tick) : lowerBound;
+        if (timestamp < _lastTimestamp)
+            Note($"stamps {name} with {FormatTime(timestamp)}, although it has reached {FormatTime(_lastTimestamp)}");
+        AssertInvariant(timestamp > _loggedUpTo);
+        _lastTimestamp = Max(_lastTimestamp, timestamp);
+        return timestamp;
+    }
+
+    /// <summary>The coordinator logs its decision, and waits until <c>TT.after(s)</c>.</summary>
+    private async Task LogAndAnnounce(Decision decision, long life)
+    {
+        await ForceToLog(decision, life);
+        var outcome = _outcomes[decision.Name];
+        await WaitUntilPast(outcome.At, toAnnounce: outcome);
+        AnnounceOutcome(outcome);
+    }
+
+    /// <summary>Releases the locks, and answers the client and the participants.</summary>
+    private void AnnounceOutcome(Decided outcome)
+    {
+        CloseSession(outcome.Name);
+        _votesByTransaction.Remove(outcome.Name);
+        if (!_decisionWaiters.Remove(outcome.Name, out var waiters)) return;
+        foreach (var waiter in waiters) waiter.Reply(outcome);
     }
 
     /// <summary>
@@ -120,14 +187,23 @@ internal sealed partial class SpannerServer
         from.Reply(new Advanced());
     }
 
-    private void OnCommitRequest(CommitRequest request, Sender from)
-    {
-        var name = request.Ticket.Name;
-        ReplyWhenDecided(name, from);
-        if (_outcomes.ContainsKey(name)) return;
+    // What the paper leaves open: collecting votes, refusals, timeouts and new leaders.
 
-        var isFirstRequest = _committingTransactions.Add(name);
-        if (isFirstRequest) Spawn(() => Commit(request));
+    /// <summary>The yes votes on a transaction, with their prepare timestamps.</summary>
+    private sealed class Votes
+    {
+        public Dictionary<string, TimeSpan> PrepareTimes { get; } = [];
+
+        /// <summary>The number of other groups; out of reach until the client tells it.</summary>
+        public int RequiredCount { get; set; } = int.MaxValue;
+
+        /// <summary>True once all have voted yes; false after a no or a timeout.</summary>
+        public TaskCompletionSource<bool> Result { get; } = new();
+
+        public void CloseIfComplete()
+        {
+            if (PrepareTimes.Count >= RequiredCount) Result.TrySetResult(true);
+        }
     }
 
     private void OnPrepared(Prepared vote, Sender from)
@@ -149,6 +225,19 @@ internal sealed partial class SpannerServer
         votes.CloseIfComplete();
     }
 
+    /// <summary>Whether the vote has failed already, so that there is no need for locks.</summary>
+    private bool HasRefusal(string name) =>
+        _votesByTransaction.TryGetValue(name, out var votes) && votes.Result.Task.IsCompleted;
+
+    private async Task VoteNo(CommitRequest request)
+    {
+        var name = request.Ticket.Name;
+        var life = LifeStartIndex;
+        CloseSession(name);
+        var outcome = await Ask(request.Coordinator, new Prepared(name, group, At: null), () => life == LifeStartIndex);
+        if (outcome is not null && life == LifeStartIndex) AnnounceOutcome(outcome);
+    }
+
     /// <summary>Sends the decision to the asker, now or as soon as there is one.</summary>
     private void ReplyWhenDecided(string name, Sender from)
     {
@@ -166,193 +255,7 @@ internal sealed partial class SpannerServer
         });
     }
 
-    private async Task LockAndRead(Read read, Sender from)
-    {
-        var life = LifeStartIndex;
-        var name = read.Ticket.Name;
-        if (!_sessionsByTransaction.TryGetValue(name, out var session))
-        {
-            session = OpenSession(name);
-            Spawn(() => GiveUpWhenIdle(name, session));
-        }
-
-        session.LastHeard = Now;
-        var isGranted = await AcquireLock(read.Key, read.Ticket, isExclusive: false);
-        if (life != LifeStartIndex) return;
-        from.Reply(isGranted ? new ReadReply(NewestVersionOf(read.Key), session.Id, read) : new Wounded());
-    }
-
-    private Task<bool> AcquireLock(string key, Ticket ticket, bool isExclusive)
-    {
-        var grant = _locks.Acquire(key, ticket, isExclusive);
-        var holders = HeldLocks.Where(held => held.Key == key).Select(held => held.Holder).Except([ticket.Name]);
-        if (!grant.IsCompleted && IsTraced) Note(new LockAwaited(ticket.Name, holders.FirstOrDefault(), key));
-        return grant;
-    }
-
-    private LockSession OpenSession(string name)
-    {
-        _sessionCount++;
-        var session = new LockSession { Id = $"{LifeStartIndex}/{_sessionCount}" };
-        _sessionsByTransaction[name] = session;
-        return session;
-    }
-
-    private async Task GiveUpWhenIdle(string name, LockSession session)
-    {
-        while (IsStillReading())
-        {
-            await Sleep(options.IdleTimeout);
-            if (IsStillReading() && Now - session.LastHeard >= options.IdleTimeout) CloseSession(name);
-        }
-
-        bool IsStillReading() => _sessionsByTransaction.GetValueOrDefault(name) == session && !session.IsCommitting;
-    }
-
-    /// <summary>
-    /// Aborts a transaction whose lock an older one needs. If it is prepared, only its coordinator
-    /// can abort it, so this group asks it to. Otherwise two transactions could deadlock across two
-    /// groups, and neither group would see it.
-    /// </summary>
-    private bool TryWound(Ticket victim)
-    {
-        if (!rules.WoundWait) return false;
-        if (!_protectedTransactions.TryGetValue(victim.Name, out var coordinator))
-        {
-            CloseSession(victim.Name);
-            return true;
-        }
-
-        if (coordinator is null) return false;
-        var life = LifeStartIndex;
-        var refusal = new Prepared(victim.Name, group, At: null);
-        _protectedTransactions[victim.Name] = null;
-        Spawn(() => Ask<Decided>(coordinator, refusal, options.RetryAfter, IsUndecided));
-        return false;
-
-        bool IsUndecided() => life == LifeStartIndex && !_outcomes.ContainsKey(victim.Name);
-    }
-
-    private void CloseSession(string name)
-    {
-        _sessionsByTransaction.Remove(name);
-        _locks.ReleaseAll(name);
-    }
-
-    /// <summary>Takes the write locks, and checks that the read locks are still held.</summary>
-    private async Task Commit(CommitRequest request)
-    {
-        var name = request.Ticket.Name;
-        var life = LifeStartIndex;
-        var arrivalTime = clock.Now().Latest;
-        if (!_sessionsByTransaction.TryGetValue(name, out var session)) session = OpenSession(name);
-        session.IsCommitting = true;
-        if (_votesByTransaction.TryGetValue(name, out var votes) && votes.Result.Task.IsCompleted)
-        {
-            // Another group has refused already: no need to wait for locks.
-            await LogAndAnnounce(new Decision(name, TimeSpan.Zero, IsCommitted: false, request.Writes), life);
-            return;
-        }
-
-        // The read locks are intact if the transaction has read nothing here, or in this session.
-        var hasAllLocks = request.Session is null || request.Session == session.Id;
-        foreach (var key in request.Writes.Keys)
-            hasAllLocks &= await AcquireLock(key, request.Ticket, isExclusive: true);
-        if (life != LifeStartIndex) return;
-
-        // An older transaction may have wounded this one while it waited.
-        var isSessionOpen = _sessionsByTransaction.GetValueOrDefault(name) == session;
-        hasAllLocks &= isSessionOpen;
-        if (!hasAllLocks && !rules.RefuseLostLocks) Note(new LostLocksAccepted(name));
-
-        var canCommit = hasAllLocks || !rules.RefuseLostLocks;
-        if (request.Coordinator == group) await CoordinateCommit(request, canCommit, arrivalTime);
-        else if (canCommit) await PrepareTransaction(request);
-        else await VoteNo(request);
-    }
-
-    private async Task PrepareTransaction(CommitRequest request)
-    {
-        var name = request.Ticket.Name;
-        _protectedTransactions[name] = request.Coordinator;
-        List<string> locks = [.. _locks.KeysLockedBy(name)];
-        var timestamp = AssignTimestamp(name, clock.Now().Latest);
-        var prepare = new Prepare(name, timestamp, request.Coordinator, request.Writes, locks);
-        await ForceToLog(prepare, LifeStartIndex);
-        await VoteYesAndAwaitDecision(prepare);
-    }
-
-    private async Task VoteNo(CommitRequest request)
-    {
-        var name = request.Ticket.Name;
-        var life = LifeStartIndex;
-        CloseSession(name);
-        var refusal = new Prepared(name, group, At: null);
-        var outcome =
-            await Ask<Decided>(request.Coordinator, refusal, options.RetryAfter, () => life == LifeStartIndex);
-        if (outcome is not null && life == LifeStartIndex) AnnounceOutcome(outcome);
-    }
-
-    /// <summary>
-    /// A prepared group keeps its locks until it learns the coordinator's decision.
-    /// </summary>
-    private async Task VoteYesAndAwaitDecision(Prepare prepare)
-    {
-        var life = LifeStartIndex;
-        var vote = new Prepared(prepare.Name, group, prepare.At);
-        var outcome = await Ask<Decided>(prepare.Coordinator, vote, options.RetryAfter, IsUndecided);
-        if (outcome is null || life != LifeStartIndex) return;
-        Assert(_isRuleOff || prepare.Locks.SequenceEqual(_locks.KeysLockedBy(prepare.Name)));
-        _lastTimestamp = Max(_lastTimestamp, outcome.At);
-        await ForceToLog(new Decision(prepare.Name, outcome.At, outcome.IsCommitted, prepare.Writes), life);
-        AnnounceOutcome(outcome);
-
-        bool IsUndecided() => life == LifeStartIndex && _preparesByTransaction.ContainsKey(prepare.Name);
-    }
-
-    private async Task CoordinateCommit(CommitRequest request, bool canCommit, TimeSpan arrivalTime)
-    {
-        var name = request.Ticket.Name;
-        var life = LifeStartIndex;
-        var votes = GetOrStartVoting(name);
-        votes.RequiredCount = request.Groups - 1;
-        votes.CloseIfComplete();
-        var haveAllVotedYes = canCommit && await votes.Result.Task;
-        if (life != LifeStartIndex) return;
-
-        var isCommitted = haveAllVotedYes && (_sessionsByTransaction.ContainsKey(name) || !rules.RefuseLostLocks);
-        Assert(_isRuleOff || !isCommitted || request.Writes.Keys.All(_locks.KeysLockedBy(name).Contains));
-        if (isCommitted) _protectedTransactions[name] = null;
-
-        var lowerBound = rules.CommitAfterPrepares ? votes.PrepareTimes.Values.Append(arrivalTime).Max() : arrivalTime;
-        foreach (var (participant, at) in votes.PrepareTimes.Where(vote => vote.Value > lowerBound))
-            Note($"ignores that {participant} prepared {name} only at {FormatTime(at)}");
-        var timestamp = isCommitted ? AssignTimestamp(name, lowerBound) : TimeSpan.Zero;
-        await LogAndAnnounce(new Decision(name, timestamp, isCommitted, request.Writes), life);
-    }
-
-    /// <summary>Logs the decision, and announces it only after commit wait.</summary>
-    private async Task LogAndAnnounce(Decision decision, long life)
-    {
-        await ForceToLog(decision, life);
-        var outcome = _outcomes[decision.Name];
-        if (!rules.CommitWait && outcome.IsCommitted) Note($"announces {outcome.Name} at once");
-        await WaitUntilPast(outcome.At);
-        AnnounceOutcome(outcome);
-    }
-
-    private void AnnounceOutcome(Decided outcome)
-    {
-        CloseSession(outcome.Name);
-        _votesByTransaction.Remove(outcome.Name);
-        if (!_decisionWaiters.Remove(outcome.Name, out var waiters)) return;
-        foreach (var waiter in waiters) waiter.Reply(outcome);
-    }
-
-    /// <summary>
-    /// Gets a transaction's votes. The coordinator aborts if the votes or the client's request do
-    /// not arrive in time.
-    /// </summary>
+    /// <summary>The coordinator aborts if a vote or the client's request is late.</summary>
     private Votes GetOrStartVoting(string name)
     {
         if (_votesByTransaction.TryGetValue(name, out var votes)) return votes;
@@ -374,5 +277,30 @@ internal sealed partial class SpannerServer
             }
         });
         return votes;
+    }
+
+    protected override SpannerEntry LifeStartEntry { get; } = new LeaderBegins();
+
+    /// <summary>A new leader restores the prepared transactions' locks, and votes again.</summary>
+    protected override void BeginLife()
+    {
+        _sessionsByTransaction.Clear();
+        _protectedTransactions.Clear();
+        _committingTransactions.Clear();
+        _decisionWaiters.Clear();
+        _votesByTransaction.Clear();
+        _lastTimestamp = _loggedUpTo;
+        _locks = new LockTable(TryWound);
+        foreach (var prepare in _preparesByTransaction.Values)
+        {
+            _protectedTransactions[prepare.Name] = prepare.Coordinator;
+            _committingTransactions.Add(prepare.Name);
+
+            // The log lacks the transaction's age, so it counts as the youngest.
+            var ticket = new Ticket(prepare.Name, TimeSpan.MaxValue);
+            foreach (var key in prepare.Locks)
+                _locks.Acquire(key, ticket, isExclusive: prepare.Writes.ContainsKey(key));
+            Spawn(() => VoteYesAndAwaitDecision(prepare));
+        }
     }
 }

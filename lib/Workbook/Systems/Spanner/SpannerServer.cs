@@ -12,14 +12,12 @@ internal sealed record LeaderBegins : SpannerEntry;
 /// <summary>A promise that all future writes get a later timestamp (§4.2.4).</summary>
 internal sealed record Promise(TimeSpan At) : SpannerEntry;
 
-/// <summary>
-/// The group has prepared a transaction, and will obey the coordinator's decision.
-/// </summary>
+/// <summary>A prepare record: the group will obey the coordinator's decision.</summary>
 internal sealed record Prepare(
     string Name, TimeSpan At, string Coordinator, IReadOnlyDictionary<string, long> Writes, IReadOnlyList<string> Locks)
     : SpannerEntry;
 
-/// <summary>The outcome of a transaction in this group.</summary>
+/// <summary>A commit record, or an abort.</summary>
 internal sealed record Decision(string Name, TimeSpan At, bool IsCommitted, IReadOnlyDictionary<string, long> Writes)
     : SpannerEntry;
 
@@ -29,7 +27,6 @@ internal sealed record Decision(string Name, TimeSpan At, bool IsCommitted, IRea
 /// </summary>
 /// <param name="groups">All groups.</param>
 /// <param name="records">The records with their initial values.</param>
-/// <param name="options">The timeouts.</param>
 internal sealed partial class SpannerServer(
     string group,
     Groups groups,
@@ -52,23 +49,13 @@ internal sealed partial class SpannerServer(
     private readonly SortedDictionary<string, Prepare> _preparesByTransaction = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Decided> _outcomes = [];
     private readonly HashSet<Caller> _waitingReaders = [];
-    private readonly bool _isRuleOff = rules != SpannerRules.All;
 
-    /// <summary>The latest timestamp in the applied log. It never decreases.</summary>
+    /// <summary>The latest timestamp in the applied log: the Paxos part of the safe time.</summary>
     private TimeSpan _loggedUpTo;
 
-    /// <summary>Whether this replica believes that it leads, and is ready to serve.</summary>
-    public bool IsLeader => LifeStartIndex > 0;
-
-    /// <summary>The locked records and their holders. Only the leader knows them.</summary>
-    public IEnumerable<(string Key, string Holder)> HeldLocks => _locks.HeldLocks;
-
-    /// <summary>The number of prepared transactions that wait for a decision.</summary>
-    public int PreparedCount => _preparesByTransaction.Count;
-
     /// <summary>
-    /// The time up to which this replica has every write (§4.1.3). It is the log's latest
-    /// timestamp, or just before the earliest prepared transaction.
+    /// t_safe, up to which this replica has every write (§4.1.3). It is the log's latest timestamp,
+    /// or just before the earliest prepared transaction (the transaction manager's part).
     /// </summary>
     public TimeSpan SafeTime
     {
@@ -81,16 +68,73 @@ internal sealed partial class SpannerServer(
         }
     }
 
-    /// <inheritdoc/>
-    protected override SpannerEntry LifeStartEntry { get; } = new LeaderBegins();
+    protected override bool ServeAnywhere(Message message, Sender from)
+    {
+        if (message is not SnapshotRead read) return false;
 
-    /// <summary>The newest version of a record.</summary>
-    public TimestampedValue NewestVersionOf(string key) => VersionAt(key, TimeSpan.MaxValue);
+        // A client repeats its read while it waits, and one answer serves all its attempts.
+        var isFirstAttempt = _waitingReaders.Add(from.Caller);
+        if (isFirstAttempt)
+        {
+            Spawn(async () =>
+            {
+                await AnswerRead(read, from);
+                _waitingReaders.Remove(from.Caller);
+            });
+        }
 
-    /// <summary>All versions of a record, in the order of the log.</summary>
-    public IReadOnlyList<TimestampedValue> VersionsOf(string key) => _versions[key];
+        return true;
+    }
 
-    /// <inheritdoc/>
+    /// <summary>A snapshot read at t (§4.1.3): any replica answers once t ≤ t_safe.</summary>
+    private async Task AnswerRead(SnapshotRead read, Sender from)
+    {
+        if (rules.WaitForSafeTime && !await TryAwaitSafeTime(read.At, from.Node)) return;
+        NoteIfUnsafe(read);
+        var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
+
+        // A replica may have a commit before its commit wait is over, and must not show it early.
+        await WaitUntilPast(values.Max(value => value.At));
+
+        // The safe time never goes back, so this answer stays true.
+        AssertInvariant(SafeTime >= read.At);
+        from.Reply(new SnapshotReply(values, read));
+    }
+
+    /// <summary>
+    /// Waits until the safe time reaches that time, or the client's timeout is over. If the group
+    /// is idle, the replica asks its leader to advance the safe time (§4.2.4).
+    /// </summary>
+    private async Task<bool> TryAwaitSafeTime(TimeSpan time, NodeId reader)
+    {
+        if (SafeTime < time) Note(new SafeTimeAwaited(reader.Name, SafeTime));
+        var deadline = Now + options.ClientTimeout;
+        while (SafeTime < time)
+        {
+            if (Now >= deadline) return false;
+            if (rules.AdvanceWhenIdle && IsLogBehind()) await Ask(group, new Advance(time), IsLogBehind);
+            else await Sleep(IsLogBehind() ? options.RetryAfter : options.PollInterval);
+        }
+
+        return true;
+
+        bool IsLogBehind() => _loggedUpTo < time && Now < deadline;
+    }
+
+    /// <summary>Commit wait (§4.1.2): waits until <c>TT.after(time)</c> is true.</summary>
+    /// <param name="toAnnounce">The outcome that a coordinator holds back meanwhile.</param>
+    private async Task WaitUntilPast(TimeSpan time, Decided? toAnnounce = null)
+    {
+        if (!rules.CommitWait)
+        {
+            if (toAnnounce is { IsCommitted: true }) Note($"announces {toAnnounce.Name} at once");
+            return;
+        }
+
+        while (!clock.After(time)) await Sleep(Max(time - clock.Now().Earliest, TimeSpan.Zero) + Tick);
+    }
+
+    /// <summary>Every replica applies the group's log, in order.</summary>
     protected override void Apply(SpannerEntry entry)
     {
         switch (entry)
@@ -110,64 +154,13 @@ internal sealed partial class SpannerServer(
         }
     }
 
-    /// <inheritdoc/>
-    protected override bool ServeAnywhere(Message message, Sender from)
-    {
-        if (message is not SnapshotRead read) return false;
-
-        // A client repeats its read while it waits, and one answer serves all its attempts.
-        var isFirstAttempt = _waitingReaders.Add(from.Caller);
-        if (isFirstAttempt)
-        {
-            Spawn(async () =>
-            {
-                await AnswerRead(read, from);
-                _waitingReaders.Remove(from.Caller);
-            });
-        }
-
-        return true;
-    }
-
-    /// <summary>
-    /// Answers a snapshot read once the safe time has reached it. If the group is idle, the replica
-    /// asks its leader to advance the safe time. It gives up after the client's timeout.
-    /// </summary>
-    private async Task AnswerRead(SnapshotRead read, Sender from)
-    {
-        if (rules.WaitForSafeTime && SafeTime < read.At) Note(new SafeTimeAwaited(from.Node.Name, SafeTime));
-        var deadline = Now + options.ClientTimeout;
-        while (rules.WaitForSafeTime && SafeTime < read.At)
-        {
-            if (Now >= deadline) return;
-            if (rules.AdvanceWhenIdle && _loggedUpTo < read.At)
-                await Ask<Advanced>(group, new Advance(read.At), options.RetryAfter, IsBehind);
-            else
-                await Sleep(_loggedUpTo < read.At ? options.RetryAfter : options.PollInterval);
-        }
-
-        if (_loggedUpTo < read.At) Note(new ServedBeyondLog(read, _loggedUpTo));
-        foreach (var undecided in _preparesByTransaction.Values.Where(prepare => prepare.At <= read.At))
-            Note($"answers as of {FormatTime(read.At)}, although {undecided.Name} is undecided");
-        var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
-
-        // A replica may have a commit before its commit wait is over, and must not show it early.
-        await WaitUntilPast(values.Max(value => value.At));
-
-        // The safe time never goes back, so this answer stays true (§4.1.3).
-        Assert(_isRuleOff || SafeTime >= read.At);
-        from.Reply(new SnapshotReply(values, read));
-
-        bool IsBehind() => _loggedUpTo < read.At && Now < deadline;
-    }
-
     private void StoreVersions(Decision decision)
     {
         _loggedUpTo = Max(_loggedUpTo, decision.At);
         foreach (var (key, number) in decision.Writes)
         {
             var value = new TimestampedValue(number, decision.At, decision.Name);
-            Assert(_isRuleOff || value.At > _versions[key][^1].At);
+            AssertInvariant(value.At > _versions[key][^1].At);
             if (value.At > VersionAt(key, TimeSpan.MaxValue).At) _newestByKey[key] = value;
             _versions[key].Add(value);
             Announce(new VersionStored(key, value));
@@ -186,31 +179,40 @@ internal sealed partial class SpannerServer(
         return candidates.MaxBy(version => version.At)!;
     }
 
-    /// <summary>Commit wait (§4.1.2): waits until that time has certainly passed.</summary>
-    private async Task WaitUntilPast(TimeSpan time)
-    {
-        while (rules.CommitWait && !clock.After(time))
-            await Sleep(Max(time - clock.Now().Earliest, TimeSpan.Zero) + Tick);
-    }
+    /// <summary>The newest version of a record.</summary>
+    public TimestampedValue NewestVersionOf(string key) => VersionAt(key, TimeSpan.MaxValue);
 
-    /// <summary>
-    /// Assigns a timestamp that is later than all of this group's earlier ones (§4.1.2).
-    /// </summary>
-    private TimeSpan AssignTimestamp(string name, TimeSpan lowerBound)
-    {
-        var timestamp = rules.MonotonicTimestamps ? Max(lowerBound, _lastTimestamp + Tick) : lowerBound;
-        if (timestamp < _lastTimestamp)
-            Note($"stamps {name} with {FormatTime(timestamp)}, although it has reached {FormatTime(_lastTimestamp)}");
-        Assert(_isRuleOff || timestamp > _loggedUpTo);
-        _lastTimestamp = Max(_lastTimestamp, timestamp);
-        return timestamp;
-    }
-
-    private static string FormatTime(TimeSpan time) => TrueTime.Format(time);
+    private Task<TReply?> Ask<TReply>(string otherGroup, IRequest<TReply> request, Func<bool> shouldRetry)
+        where TReply : Message => Ask<TReply>(otherGroup, (Message)request, options.RetryAfter, shouldRetry);
 
     private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
 
     private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
+
+    // For checks and pictures.
+
+    protected override bool AreAllRulesOn { get; } = rules == SpannerRules.All;
+
+    /// <summary>Whether this replica believes that it leads, and is ready to serve.</summary>
+    public bool IsLeader => LifeStartIndex > 0;
+
+    /// <summary>The locked records and their holders. Only the leader knows them.</summary>
+    public IEnumerable<(string Key, string Holder)> HeldLocks => _locks.HeldLocks;
+
+    /// <summary>The number of prepared transactions that wait for a decision.</summary>
+    public int PreparedCount => _preparesByTransaction.Count;
+
+    /// <summary>All versions of a record, in the order of the log.</summary>
+    public IReadOnlyList<TimestampedValue> VersionsOf(string key) => _versions[key];
+
+    private void NoteIfUnsafe(SnapshotRead read)
+    {
+        if (_loggedUpTo < read.At) Note(new ServedBeyondLog(read, _loggedUpTo));
+        foreach (var undecided in _preparesByTransaction.Values.Where(prepare => prepare.At <= read.At))
+            Note($"answers as of {FormatTime(read.At)}, although {undecided.Name} is undecided");
+    }
+
+    private static string FormatTime(TimeSpan time) => TrueTime.Format(time);
 
     /// <summary><c>A2, leads, x = 9 @ 12.5 ms</c></summary>
     public override string ToString()

@@ -44,9 +44,7 @@ public sealed class TrueTime(Func<Instant> readTrueTime, TrueTimeOptions options
     internal static string Format(TimeSpan time) => $"{time.TotalMilliseconds:0.#}";
 }
 
-/// <summary>
-/// The bound on a clock's error: the paper's ε, which is half the width of an interval.
-/// </summary>
+/// <summary>The bound on a clock's error: the paper's ε, or half an interval.</summary>
 /// <param name="AfterPoll">The bound just after a poll.</param>
 /// <param name="BeforePoll">The bound just before the next poll.</param>
 /// <param name="PollEvery">The time between two polls.</param>

@@ -21,6 +21,7 @@ public sealed partial class SpannerClient
     /// </summary>
     /// <returns>Whether it committed, or null if the outcome is unknown.</returns>
     /// <exception cref="InvalidOperationException">The code did not await a call.</exception>
+    /// <seealso cref="RunTransaction"/>
     public async Task<bool?> Run(Func<SpannerTransaction, Task> code)
     {
         _runningCount++;
@@ -51,6 +52,7 @@ public sealed partial class SpannerClient
     /// because they are stale on purpose.
     /// </param>
     /// <returns>The numbers; null when there was no answer.</returns>
+    /// <seealso cref="ReadVersions"/>
     public async Task<IReadOnlyList<long>?> ReadSnapshot(
         IReadOnlyList<string> keys, int? replica = null, TimeSpan? past = null)
     {
@@ -90,6 +92,7 @@ public sealed partial class SpannerTransaction
     /// <summary>
     /// Reads a record, and locks it until the end. It does not see what this transaction writes.
     /// </summary>
+    /// <seealso cref="SpannerClient.ReadWithLock"/>
     public Task<long> Get(string key)
     {
         CheckKey(key);
@@ -103,6 +106,7 @@ public sealed partial class SpannerTransaction
 
     /// <summary>Buffers a new value for a record.</summary>
     /// <exception cref="ArgumentException">There is no such record.</exception>
+    /// <seealso cref="BufferWrite"/>
     public void Put(string key, long number)
     {
         CheckKey(key);
