@@ -76,10 +76,7 @@ internal sealed class ChunkFile
         return file;
     }
 
-    /// <summary>
-    /// Reads a chunk after a boot. If the file is not a valid chunk, this deletes it and returns
-    /// null.
-    /// </summary>
+    /// <summary>Reads a chunk after a boot. An invalid file is deleted, and gives null.</summary>
     public static ChunkFile? Open(IDisk disk, long handle, int blockSize, bool verifiesChecksums)
     {
         var file = new ChunkFile(disk, handle, blockSize, verifiesChecksums);
@@ -132,9 +129,7 @@ internal sealed class ChunkFile
         return true;
     }
 
-    /// <summary>
-    /// Reads a range, up to the chunk's end. Returns null if a block fails its checksum.
-    /// </summary>
+    /// <summary>Reads a range, up to the chunk's end; null if a checksum is wrong.</summary>
     public byte[]? Read(int offset, int length)
     {
         var availableLength = Math.Min(length, Length - offset);
@@ -233,9 +228,7 @@ internal sealed class ChunkFile
         Version = version;
     }
 
-    /// <summary>
-    /// Adds a block to the index and to a buffer, which the caller must append to the file.
-    /// </summary>
+    /// <summary>Indexes and buffers a block. The caller must append it to the file.</summary>
     private void AddBlock(MemoryStream blocks, int number, ReadOnlySpan<byte> bytes)
     {
         Span<byte> header = stackalloc byte[HeaderSize];

@@ -6,31 +6,14 @@ namespace Workbook.Gfs;
 // each begins with StopMutations.
 public sealed partial class GfsMaster
 {
-    /// <summary>
-    /// The number of times that the master has waited for a lease to expire since it booted.
-    /// </summary>
-    public int LeasesOutwaited { get; private set; }
-
-    /// <summary>When the latest lease on a chunk is certainly over.</summary>
-    internal Instant LatestLeaseEndOf(long handle) => _chunks[handle].LatestLeaseEnd;
-
+    /// <summary>Figure 2, steps 1 and 2: names the primary, or grants a lease first.</summary>
     private async Task<Message> FindPrimary(FindLeaseHolder request)
     {
-        if (!IsValidPath(request.File)) return RefuseInvalidPath(request.File);
-        if (!_log.Files.ContainsKey(request.File) && FindNewestHiddenPath(request.File) is { } hiddenPath)
-        {
-            var deletedAt = _log.Files[hiddenPath].DeletedAt!.Value.SinceStart;
-            if (request.DeletedAt != deletedAt) return new FileDeleted(deletedAt);
-        }
+        if (RefuseIfUnwritable(request) is { } refusal) return refusal;
 
         var file = _log.Files.GetValueOrDefault(request.File) ?? new GfsFile([]);
         var index = request.Index ?? Math.Max(0, file.Chunks.Count - 1);
-        if (index > file.Chunks.Count)
-        {
-            var reason = $"{request.File} has {file.Chunks.Count} chunks, and the next one comes first.";
-            return new Refused(GfsError.EndOfFile, reason);
-        }
-
+        if (index > file.Chunks.Count) return RefuseGap(request.File, file);
         if (index == file.Chunks.Count) return await AllocateChunk(request.File, file, index, copyOf: null);
 
         var handle = file.Chunks[index];
@@ -39,11 +22,13 @@ public sealed partial class GfsMaster
         // A snapshot shares this chunk, so it is copied before the first write (§3.4).
         if (_log.CountReferences(handle) > 1) return await AllocateChunk(request.File, file, index, copyOf: handle);
 
+        // A replica holds the lease.
         var chunk = _chunks[handle];
         var hasPrimaryFailed = request.FailedVersion == new HeldChunk(handle, VersionOf(handle));
         if (chunk.Primary is { } primary && Now < chunk.LeaseEnd && !hasPrimaryFailed)
             return new ChunkLocation(index, handle, VersionOf(handle), chunk.Replicas, primary);
 
+        // Otherwise the chunk gets a new version (§4.5), and an up-to-date replica gets the lease.
         _busyChunks.Add(handle);
         var replicas = await StopMutations(handle);
         var reply = replicas.Count > 0
@@ -51,6 +36,113 @@ public sealed partial class GfsMaster
             : RefuseUnavailable(request.File, index, handle);
         _busyChunks.Remove(handle);
         return reply;
+    }
+
+    private async Task<Message> GrantNewLease(int index, long handle, IReadOnlyList<NodeId> replicas)
+    {
+        var chunk = _chunks[handle];
+        var primary = Random.Pick(replicas);
+
+        // A chunk has at most one primary, so the old lease must have ended (§3.1).
+        AssertInvariant(chunk.Primary is null);
+        IReadOnlyList<NodeId> secondaries = [.. replicas.Where(server => server != primary)];
+        var lease = new GrantLease(handle, VersionOf(handle), secondaries, options.Lease);
+        var isGranted = await Call(primary, lease, options.RpcTimeout) is not null;
+
+        // The master counts the lease from the reply, so the primary started counting earlier. A
+        // grant without a reply may still arrive; then only the version stops that primary.
+        chunk.Replicas = replicas;
+        chunk.Primary = primary;
+        chunk.LeaseEnd = isGranted ? Now + options.Lease : default;
+        chunk.LatestLeaseEnd = Now + options.LongestLease;
+        return isGranted
+            ? new ChunkLocation(index, handle, lease.Version, replicas, primary)
+            : new Refused(GfsError.NotNow, $"{primary} was to lead, and does not answer.");
+    }
+
+    /// <summary>
+    /// Extends a busy primary's lease without a new version. The primary counts the new lease from
+    /// when it sent its heartbeat, so it stops before the master believes the lease over.
+    /// </summary>
+    private bool TryExtendLease(HeldChunk lease, NodeId server)
+    {
+        if (!_chunks.TryGetValue(lease.Handle, out var chunk) || chunk.Primary != server) return false;
+        if (VersionOf(lease.Handle) != lease.Version) return false;
+        if (_busyChunks.Contains(lease.Handle) || Now >= chunk.LeaseEnd) return false;
+
+        chunk.LeaseEnd = Now + options.Lease;
+        chunk.LatestLeaseEnd = Now + options.LongestLease;
+        return true;
+    }
+
+    /// <summary>
+    /// Stops all mutations of a chunk, and raises its version, so that a replica that does not
+    /// answer becomes stale. Returns the up-to-date replicas.
+    /// </summary>
+    private async Task<IReadOnlyList<NodeId>> StopMutations(long handle, NodeId? excludedServer = null)
+    {
+        var chunk = _chunks[handle];
+
+        // The master revokes the old lease. Without an answer, it waits until that expires (§3.1).
+        var isRevoked = false;
+        if (chunk.Primary is { } primary)
+        {
+            var revoke = new RevokeLease(handle, VersionOf(handle));
+            isRevoked = await Call(primary, revoke, 2 * options.RpcTimeout) is not null;
+        }
+
+        if (!isRevoked && rules.OutwaitOldLease && chunk.LatestLeaseEnd > Now)
+        {
+            LeasesOutwaited++;
+            await Sleep(chunk.LatestLeaseEnd - Now);
+        }
+
+        chunk.Primary = null;
+        chunk.LeaseEnd = default;
+        chunk.LatestLeaseEnd = default;
+        List<NodeId> replicas = [.. CurrentReplicasOf(handle).Where(server => server != excludedServer)];
+        return rules.NewVersionPerLease
+            ? await AssignNewVersion(handle, replicas, (_, version) => new RaiseVersion(handle, version))
+            : replicas;
+    }
+
+    /// <summary>
+    /// Gives a chunk a new version (§4.5). The version counts only when all servers that were told
+    /// have acknowledged it. If one is silent, the others get the next number, so that a late
+    /// message cannot make it look current. Each number is logged first, so that it is never
+    /// reused.
+    /// </summary>
+    private async Task<IReadOnlyList<NodeId>> AssignNewVersion(
+        long handle, IReadOnlyList<NodeId> servers, Func<NodeId, long, IRequest<Done>> createOrder)
+    {
+        AssertInvariant(_busyChunks.Contains(handle));
+
+        // newVersion counts on from the highest number that any server may have heard of.
+        var (version, newVersion) = _log.Versions[handle];
+        while (servers.Count > 0)
+        {
+            newVersion++;
+            if (rules.LogVersionFirst) _log.SetVersions(handle, version, newVersion);
+
+            var calls = servers.Select(server => Call(server, createOrder(server, newVersion), options.RpcTimeout));
+            var replies = await Task.WhenAll(calls);
+            NodeId[] confirmedServers = [.. servers.Where((_, index) => replies[index] is not null)];
+            foreach (var server in confirmedServers) _chunks[handle].VersionByServer[server.Name] = newVersion;
+
+            var isRoundComplete = confirmedServers.Length == servers.Count;
+            if (isRoundComplete || (confirmedServers.Length > 0 && !rules.CompleteVersionRound))
+            {
+                AssertInvariant(newVersion > VersionOf(handle));
+                _log.SetVersions(handle, newVersion, newVersion);
+                return confirmedServers;
+            }
+
+            // The servers that answered have the chunk, even if the first order was to create it.
+            servers = confirmedServers;
+            createOrder = (_, nextVersion) => new RaiseVersion(handle, nextVersion);
+        }
+
+        return [];
     }
 
     /// <summary>
@@ -105,117 +197,5 @@ public sealed partial class GfsMaster
         var replicasPerChunk = await Task.WhenAll(file.Chunks.Select(handle => StopMutations(handle)));
         _busyChunks.ExceptWith(file.Chunks);
         return Array.TrueForAll(replicasPerChunk, replicas => replicas.Count > 0);
-    }
-
-    /// <summary>
-    /// Stops all mutations of a chunk, and raises its version, so that a replica that does not
-    /// answer becomes stale. Returns the up-to-date replicas.
-    /// </summary>
-    private async Task<IReadOnlyList<NodeId>> StopMutations(long handle, NodeId? excludedServer = null)
-    {
-        var chunk = _chunks[handle];
-        var isRevoked = false;
-        if (chunk.Primary is { } primary)
-        {
-            var revoke = new RevokeLease(handle, VersionOf(handle));
-            isRevoked = await Call<Done>(primary, revoke, 2 * options.RpcTimeout) is not null;
-        }
-
-        if (!isRevoked && rules.OutwaitOldLease && chunk.LatestLeaseEnd > Now)
-        {
-            LeasesOutwaited++;
-            await Sleep(chunk.LatestLeaseEnd - Now);
-        }
-
-        chunk.Primary = null;
-        chunk.LeaseEnd = default;
-        chunk.LatestLeaseEnd = default;
-        List<NodeId> replicas = [.. CurrentReplicasOf(handle).Where(server => server != excludedServer)];
-        return rules.NewVersionPerLease
-            ? await AssignNewVersion(handle, replicas, (_, version) => new RaiseVersion(handle, version))
-            : replicas;
-    }
-
-    /// <summary>
-    /// Gives a chunk a new version (§4.5). The version counts only when all servers that were told
-    /// have acknowledged it. If one is silent, the others get the next number, so that a late
-    /// message cannot make it look current. Each number is logged first, so that it is never
-    /// reused.
-    /// </summary>
-    private async Task<IReadOnlyList<NodeId>> AssignNewVersion(
-        long handle, IReadOnlyList<NodeId> servers, Func<NodeId, long, Message> createOrder)
-    {
-        Assert(_isRuleOff || _busyChunks.Contains(handle));
-
-        // newVersion counts on from the highest number that any server may have heard of.
-        var (version, newVersion) = _log.Versions[handle];
-        while (servers.Count > 0)
-        {
-            newVersion++;
-            if (rules.LogVersionFirst) _log.SetVersions(handle, version, newVersion);
-
-            var calls = servers.Select(
-                server => Call<Done>(server, createOrder(server, newVersion), options.RpcTimeout));
-            var replies = await Task.WhenAll(calls);
-            NodeId[] confirmedServers = [.. servers.Where((_, index) => replies[index] is not null)];
-            foreach (var server in confirmedServers) _chunks[handle].VersionByServer[server.Name] = newVersion;
-
-            var isRoundComplete = confirmedServers.Length == servers.Count;
-            if (isRoundComplete || (confirmedServers.Length > 0 && !rules.CompleteVersionRound))
-            {
-                Assert(_isRuleOff || newVersion > VersionOf(handle));
-                _log.SetVersions(handle, newVersion, newVersion);
-                return confirmedServers;
-            }
-
-            // The servers that answered have the chunk now, even if the first order was to create
-            // it.
-            servers = confirmedServers;
-            createOrder = (_, nextVersion) => new RaiseVersion(handle, nextVersion);
-        }
-
-        return [];
-    }
-
-    private async Task<Message> GrantNewLease(int index, long handle, IReadOnlyList<NodeId> replicas)
-    {
-        var chunk = _chunks[handle];
-        var primary = Random.Pick(replicas);
-
-        // A chunk has at most one primary, so the old lease must have ended (§3.1).
-        Assert(_isRuleOff || chunk.Primary is null);
-        IReadOnlyList<NodeId> secondaries = [.. replicas.Where(server => server != primary)];
-        var lease = new GrantLease(handle, VersionOf(handle), secondaries, options.Lease);
-        var isGranted = await Call<Done>(primary, lease, options.RpcTimeout) is not null;
-
-        // The master counts the lease from the reply, so the primary started counting earlier. A
-        // grant without a reply may still arrive; then only the version stops that primary.
-        chunk.Replicas = replicas;
-        chunk.Primary = primary;
-        chunk.LeaseEnd = isGranted ? Now + options.Lease : default;
-        chunk.LatestLeaseEnd = Now + options.LongestLease;
-        return isGranted
-            ? new ChunkLocation(index, handle, lease.Version, replicas, primary)
-            : new Refused(GfsError.NotNow, $"{primary} was to lead, and does not answer.");
-    }
-
-    /// <summary>
-    /// Extends a busy primary's lease without a new version. The primary counts the new lease from
-    /// when it sent its heartbeat, so it stops before the master believes the lease over.
-    /// </summary>
-    private bool TryExtendLease(HeldChunk lease, NodeId server)
-    {
-        if (!_chunks.TryGetValue(lease.Handle, out var chunk)
-            || chunk.Primary != server
-            || VersionOf(lease.Handle) != lease.Version)
-        {
-            return false;
-        }
-
-        if (_busyChunks.Contains(lease.Handle) || Now >= chunk.LeaseEnd) return false;
-
-        chunk.LeaseEnd = Now + options.Lease;
-        chunk.LatestLeaseEnd = Now + options.LongestLease;
-        return true;
     }
 }

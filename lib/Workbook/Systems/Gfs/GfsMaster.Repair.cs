@@ -13,9 +13,6 @@ public sealed partial class GfsMaster
 
     private int _runningClones;
 
-    /// <summary>The number of clones that have finished since the master booted.</summary>
-    public int FinishedClones { get; private set; }
-
     private async Task MaintainPeriodically()
     {
         while (true)
@@ -29,10 +26,7 @@ public sealed partial class GfsMaster
         }
     }
 
-    /// <summary>
-    /// Clones the chunks with the fewest copies first. Among equals, live files come before deleted
-    /// ones.
-    /// </summary>
+    /// <summary>Priority goes to the fewest copies, and then to live files (§4.3).</summary>
     private void StartClones()
     {
         var underReplicatedChunks =
@@ -54,9 +48,7 @@ public sealed partial class GfsMaster
         }
     }
 
-    /// <summary>
-    /// Copies a chunk to a server. Mutations stop meanwhile, or else the new copy would miss them.
-    /// </summary>
+    /// <summary>Mutations stop during a clone, because the new copy would miss them.</summary>
     private async Task CloneReplica(long handle, NodeId target)
     {
         _runningClones++;
@@ -66,7 +58,7 @@ public sealed partial class GfsMaster
         {
             var version = VersionOf(handle);
             var order = new CloneChunk(handle, version, From: Random.Pick(replicas), _incarnationByServer[target]);
-            var isDone = await Call<Done>(target, order, 2 * options.RpcTimeout) is not null;
+            var isDone = await Call(target, order, 2 * options.RpcTimeout) is not null;
             if (isDone)
             {
                 _chunks[handle].VersionByServer[target.Name] = version;
@@ -78,9 +70,7 @@ public sealed partial class GfsMaster
         _runningClones--;
     }
 
-    /// <summary>
-    /// Drops a replica that ignores its primary or has damaged bytes, unless it is the last one.
-    /// </summary>
+    /// <summary>Drops a faulty replica, unless it is the last one.</summary>
     private async Task ExcludeReplica(Failing replica)
     {
         var (handle, faultyServer) = replica;
@@ -97,10 +87,7 @@ public sealed partial class GfsMaster
         _busyChunks.Remove(handle);
     }
 
-    /// <summary>
-    /// A replica is garbage if no file names its chunk, or if it is stale and there are enough
-    /// current ones.
-    /// </summary>
+    /// <summary>Garbage (§4.4): an orphaned chunk, or a stale replica that is not needed.</summary>
     private bool IsGarbage(HeldChunk chunk)
     {
         if (!_chunks.ContainsKey(chunk.Handle) || _busyChunks.Contains(chunk.Handle)) return false;

@@ -4,29 +4,23 @@ namespace Workbook.Gfs;
 
 /// <summary>
 /// The master, which lecture 3 calls the coordinator. It knows which chunks make up a file, and
-/// never touches the data (§2.4). It learns from the servers' heartbeats where the chunks are. This
-/// file handles requests, <c>GfsMaster.Leases.cs</c> grants leases, and <c>GfsMaster.Repair.cs</c>
-/// makes clones.
+/// never touches the data (§2.4). It learns from the servers' heartbeats where the chunks are.
 /// </summary>
-/// <param name="options">Sizes and times.</param>
 public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Process
 {
+    /// <summary>The operation log (§2.6.3): the files, their chunks, and the versions.</summary>
+    private MasterLog _log = null!;
+
+    // The chunks' locations and leases are only in memory (§2.6.2).
+    private readonly Dictionary<long, ChunkState> _chunks = [];
     private readonly SortedDictionary<string, Instant> _lastHeartbeatByServer = new(StringComparer.Ordinal);
     private readonly Dictionary<NodeId, long> _incarnationByServer = [];
-    private readonly Dictionary<long, ChunkState> _chunks = [];
-    private readonly HashSet<string> _busyFiles = [];
-
-    /// <summary>
-    /// The chunks that are locked, because a task is changing their lease or replicas.
-    /// </summary>
-    private readonly HashSet<long> _busyChunks = [];
-    private readonly bool _isRuleOff = rules != GfsRules.All;
-    private MasterLog _log = null!;
     private Instant _bootedAt;
 
-    /// <summary>
-    /// The master's state of a chunk that is only in memory, and lost in a crash.
-    /// </summary>
+    // The locked files (§4.1), and the chunks whose lease or replicas a task is changing.
+    private readonly HashSet<string> _busyFiles = [];
+    private readonly HashSet<long> _busyChunks = [];
+
     private sealed class ChunkState
     {
         /// <summary>The version that each server has.</summary>
@@ -44,15 +38,6 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         /// <summary>The time by which the lease has ended, even on a slow clock.</summary>
         public Instant LatestLeaseEnd { get; set; }
     }
-
-    /// <summary>The files' paths, without those that are deleted.</summary>
-    public IEnumerable<string> Files => _log.Files.Where(file => file.Value.DeletedAt is null).Select(file => file.Key);
-
-    /// <summary>The handles of a file's chunks; none where there is no such file.</summary>
-    public IReadOnlyList<long> ChunksOf(string file) => _log.Files.GetValueOrDefault(file)?.Chunks ?? [];
-
-    /// <summary>The current version of a chunk.</summary>
-    public long VersionOf(long handle) => _log.Versions[handle].Version;
 
     /// <inheritdoc/>
     protected override void Start()
@@ -90,12 +75,7 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         }
     }
 
-    private void SpawnChange(string file, Caller caller, Func<Task<Message>> change) => Spawn(async () =>
-    {
-        var reply = await RunWithFileLock(file, change);
-        Reply(caller, reply);
-    });
-
+    /// <summary>A reader's request (§2.4, Figure 1): the chunk's handle and locations.</summary>
     private Message LocateChunk(string file, int index)
     {
         if (!_log.Files.TryGetValue(file, out var metadata)) return RefuseMissingFile(file);
@@ -109,19 +89,48 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
             : RefuseUnavailable(file, index, handle);
     }
 
-    /// <summary>
-    /// Refuses instead of naming a stale replica, because a reader would assume that it is
-    /// complete.
-    /// </summary>
-    private Refused RefuseUnavailable(string file, int index, long handle)
+    /// <summary>The servers that are up and have the current version of a chunk.</summary>
+    internal List<NodeId> CurrentReplicasOf(long handle)
     {
-        var reason = $"Chunk {index} of {file} is unavailable: no up-to-date replica is running";
+        var replicas = new List<NodeId>();
         foreach (var (server, version) in _chunks[handle].VersionByServer)
         {
-            if (version < VersionOf(handle) && IsUp(server)) reason += $"; {server} has an old copy";
+            if (version >= VersionOf(handle) && IsUp(server)) replicas.Add(new NodeId(server));
         }
 
-        return new Refused(GfsError.NotNow, $"{reason}.");
+        return replicas;
+    }
+
+    /// <summary>The current version of a chunk.</summary>
+    public long VersionOf(long handle) => _log.Versions[handle].Version;
+
+    private bool IsUp(string server) =>
+        _lastHeartbeatByServer.TryGetValue(server, out var lastHeartbeat)
+        && Now - lastHeartbeat < options.FailureTimeout;
+
+    /// <summary>Notes a server's chunks, and replies with extended leases and garbage.</summary>
+    private HeartBeatReply OnHeartBeat(HeartBeat heartbeat, NodeId server)
+    {
+        _lastHeartbeatByServer[server.Name] = Now;
+        _incarnationByServer[server] = Math.Max(heartbeat.Incarnation, _incarnationByServer.GetValueOrDefault(server));
+        var versionByHandle = heartbeat.Chunks.ToDictionary(chunk => chunk.Handle, chunk => chunk.Version);
+        foreach (var (handle, chunk) in _chunks)
+        {
+            if (!versionByHandle.TryGetValue(handle, out var version))
+                chunk.VersionByServer.Remove(server.Name);
+            else if (version > chunk.VersionByServer.GetValueOrDefault(server.Name))
+                chunk.VersionByServer[server.Name] = version;
+        }
+
+        foreach (var faultyReplica in heartbeat.Failures) Spawn(() => ExcludeReplica(faultyReplica));
+
+        var extendedLeases = new List<HeldChunk>();
+        foreach (var lease in heartbeat.LeasesToExtend)
+        {
+            if (TryExtendLease(lease, server)) extendedLeases.Add(lease);
+        }
+
+        return new HeartBeatReply([.. extendedLeases], [.. heartbeat.Chunks.Where(IsGarbage)]);
     }
 
     /// <summary>
@@ -140,6 +149,23 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         };
         if (reply is Refused { Error: GfsError.NoSuchFile } refused) _log.RecordRefusal(order.Id, refused.Why);
         return reply;
+    }
+
+    /// <summary>A snapshot revokes the leases, and lets two files share chunks (§3.4).</summary>
+    private async Task<Message> TakeSnapshot(Snapshot order)
+    {
+        if (!_log.Files.TryGetValue(order.From, out var file)) return RefuseMissingFile(order.From);
+        if (!IsValidPath(order.To)) return RefuseInvalidPath(order.To);
+        if (_log.Files.ContainsKey(order.To)) return RefuseExistingFile(order.To);
+        if (_busyFiles.Contains(order.To)) return RefuseBusyFile(order.From);
+
+        var isQuiet = await TryStopMutations(file);
+        if (!isQuiet) return RefuseBusyFile(order.From);
+
+        // Another request may have taken the new name while the master waited.
+        if (_busyFiles.Contains(order.To) || _log.Files.ContainsKey(order.To)) return RefuseBusyFile(order.To);
+        _log.SetFile(order.To, file, order.Id);
+        return new Done();
     }
 
     /// <summary>
@@ -170,69 +196,6 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         .OrderBy(path => _log.Files[path].DeletedAt?.Ticks)
         .LastOrDefault();
 
-    /// <summary>
-    /// A snapshot revokes the leases, and then only logs that two files have the same chunks
-    /// (§3.4).
-    /// </summary>
-    private async Task<Message> TakeSnapshot(Snapshot order)
-    {
-        if (!_log.Files.TryGetValue(order.From, out var file)) return RefuseMissingFile(order.From);
-        if (!IsValidPath(order.To)) return RefuseInvalidPath(order.To);
-        if (_log.Files.ContainsKey(order.To)) return RefuseExistingFile(order.To);
-        if (_busyFiles.Contains(order.To)) return RefuseBusyFile(order.From);
-
-        var isQuiet = await TryStopMutations(file);
-        if (!isQuiet) return RefuseBusyFile(order.From);
-
-        // Another request may have taken the new name while the master waited.
-        if (_busyFiles.Contains(order.To) || _log.Files.ContainsKey(order.To)) return RefuseBusyFile(order.To);
-        _log.SetFile(order.To, file, order.Id);
-        return new Done();
-    }
-
-    /// <summary>
-    /// Notes a server's chunks from its heartbeat, and replies with extended leases and garbage.
-    /// </summary>
-    private HeartBeatReply OnHeartBeat(HeartBeat heartbeat, NodeId server)
-    {
-        _lastHeartbeatByServer[server.Name] = Now;
-        _incarnationByServer[server] = Math.Max(heartbeat.Incarnation, _incarnationByServer.GetValueOrDefault(server));
-        var versionByHandle = heartbeat.Chunks.ToDictionary(chunk => chunk.Handle, chunk => chunk.Version);
-        foreach (var (handle, chunk) in _chunks)
-        {
-            if (!versionByHandle.TryGetValue(handle, out var version))
-                chunk.VersionByServer.Remove(server.Name);
-            else if (version > chunk.VersionByServer.GetValueOrDefault(server.Name))
-                chunk.VersionByServer[server.Name] = version;
-        }
-
-        foreach (var faultyReplica in heartbeat.Failures) Spawn(() => ExcludeReplica(faultyReplica));
-
-        var extendedLeases = new List<HeldChunk>();
-        foreach (var lease in heartbeat.LeasesToExtend)
-        {
-            if (TryExtendLease(lease, server)) extendedLeases.Add(lease);
-        }
-
-        return new HeartBeatReply([.. extendedLeases], [.. heartbeat.Chunks.Where(IsGarbage)]);
-    }
-
-    /// <summary>The servers that are up and have the current version of a chunk.</summary>
-    internal List<NodeId> CurrentReplicasOf(long handle)
-    {
-        var replicas = new List<NodeId>();
-        foreach (var (server, version) in _chunks[handle].VersionByServer)
-        {
-            if (version >= VersionOf(handle) && IsUp(server)) replicas.Add(new NodeId(server));
-        }
-
-        return replicas;
-    }
-
-    private bool IsUp(string server) =>
-        _lastHeartbeatByServer.TryGetValue(server, out var lastHeartbeat)
-        && Now - lastHeartbeat < options.FailureTimeout;
-
     /// <summary>The servers that are up, the emptiest first.</summary>
     private IEnumerable<NodeId> RankServersByLoad() =>
         from server in _lastHeartbeatByServer.Keys
@@ -240,16 +203,38 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
         orderby _chunks.Values.Count(chunk => chunk.VersionByServer.ContainsKey(server))
         select new NodeId(server);
 
-    /// <summary>
-    /// Runs one change to a file at a time. Other requests are refused, and their clients retry.
-    /// </summary>
-    private async Task<Message> RunWithFileLock(string file, Func<Task<Message>> change)
+    /// <summary>Runs one change to a file at a time (§4.1). Other clients must retry.</summary>
+    private void SpawnChange(string file, Caller caller, Func<Task<Message>> change) => Spawn(async () =>
     {
         var hasLock = _busyFiles.Add(file);
-        if (!hasLock) return RefuseBusyFile(file);
-        var reply = await change();
-        _busyFiles.Remove(file);
-        return reply;
+        var reply = hasLock ? await change() : RefuseBusyFile(file);
+        if (hasLock) _busyFiles.Remove(file);
+        Reply(caller, reply);
+    });
+
+    // Refusals.
+
+    /// <summary>A writer needs a valid path, and must know if the file was deleted.</summary>
+    private Message? RefuseIfUnwritable(FindLeaseHolder request)
+    {
+        if (!IsValidPath(request.File)) return RefuseInvalidPath(request.File);
+        if (_log.Files.ContainsKey(request.File)) return null;
+        if (FindNewestHiddenPath(request.File) is not { } hiddenPath) return null;
+
+        var deletedAt = _log.Files[hiddenPath].DeletedAt!.Value.SinceStart;
+        return request.DeletedAt == deletedAt ? null : new FileDeleted(deletedAt);
+    }
+
+    /// <summary>The master never names a stale replica (§4.5).</summary>
+    private Refused RefuseUnavailable(string file, int index, long handle)
+    {
+        var reason = $"Chunk {index} of {file} is unavailable: no up-to-date replica is running";
+        foreach (var (server, version) in _chunks[handle].VersionByServer)
+        {
+            if (version < VersionOf(handle) && IsUp(server)) reason += $"; {server} has an old copy";
+        }
+
+        return new Refused(GfsError.NotNow, $"{reason}.");
     }
 
     private static bool IsValidPath(string file) =>
@@ -269,4 +254,27 @@ public sealed partial class GfsMaster(GfsRules rules, GfsOptions options) : Proc
 
     private static Refused RefuseBusyFile(string file) =>
         new(GfsError.NotNow, $"{file} is busy: the master waits for an old lease to end, or for a server to answer.");
+
+    private static Refused RefuseGap(string path, GfsFile file) =>
+        new(GfsError.EndOfFile, $"{path} has {file.Chunks.Count} chunks, and the next one comes first.");
+
+    // For checks and pictures.
+
+    /// <inheritdoc/>
+    protected override bool AreAllRulesOn { get; } = rules == GfsRules.All;
+
+    /// <summary>The files' paths, without those that are deleted.</summary>
+    public IEnumerable<string> Files => _log.Files.Where(file => file.Value.DeletedAt is null).Select(file => file.Key);
+
+    /// <summary>The handles of a file's chunks; none where there is no such file.</summary>
+    public IReadOnlyList<long> ChunksOf(string file) => _log.Files.GetValueOrDefault(file)?.Chunks ?? [];
+
+    /// <summary>How often the master has waited for a lease to expire since it booted.</summary>
+    public int LeasesOutwaited { get; private set; }
+
+    /// <summary>The number of clones that have finished since the master booted.</summary>
+    public int FinishedClones { get; private set; }
+
+    /// <summary>When the latest lease on a chunk is certainly over.</summary>
+    internal Instant LatestLeaseEndOf(long handle) => _chunks[handle].LatestLeaseEnd;
 }

@@ -23,9 +23,7 @@ internal sealed class MasterLog
     private readonly SortedDictionary<long, (long Version, long Promised)> _versions = [];
     private readonly Dictionary<long, int> _referenceCounts = [];
 
-    /// <summary>
-    /// Why each order of a client was refused; the empty text if it was executed.
-    /// </summary>
+    /// <summary>Why each order was refused; the empty text if it was executed.</summary>
     private readonly Dictionary<DataId, string> _refusalByOrder = [];
 
     /// <summary>Replays the log on the disk, and replaces it with a checkpoint.</summary>
@@ -48,9 +46,7 @@ internal sealed class MasterLog
     /// <summary>All files by their paths, deleted ones too, under hidden names.</summary>
     public IReadOnlyDictionary<string, GfsFile> Files => _files;
 
-    /// <summary>
-    /// Each chunk's current version, and the highest version that any server may have heard of.
-    /// </summary>
+    /// <summary>Each chunk's version, and the highest that a server may have heard of.</summary>
     public IReadOnlyDictionary<long, (long Version, long Promised)> Versions => _versions;
 
     /// <summary>The reply that a client's order has got; null if the order is new.</summary>
@@ -64,9 +60,7 @@ internal sealed class MasterLog
     /// <summary>Notes that an order was refused, because a file is missing or in the way.</summary>
     public void RecordRefusal(DataId order, string why) => Write(FormatLine(order, why));
 
-    /// <summary>
-    /// The number of references to a chunk. It is more than one after a snapshot.
-    /// </summary>
+    /// <summary>A chunk's reference count, which a snapshot raises (§3.4).</summary>
     public int CountReferences(long handle) => _referenceCounts.GetValueOrDefault(handle);
 
     /// <summary>Makes a file, or changes it.</summary>
@@ -75,9 +69,7 @@ internal sealed class MasterLog
     /// <summary>Makes a file, because a client has ordered it.</summary>
     public void SetFile(string path, GfsFile file, DataId order) => Write(FormatLine(path, file) + FormatLine(order));
 
-    /// <summary>
-    /// Renames a file for a client's order, and sets or clears its time of deletion.
-    /// </summary>
+    /// <summary>Renames a file, and sets or clears its time of deletion.</summary>
     public void Rename(string path, string newPath, Instant? deletedAt, DataId order) =>
         Write($"rename\t{path}\t{newPath}\t{FormatTime(deletedAt)}\n" + FormatLine(order));
 

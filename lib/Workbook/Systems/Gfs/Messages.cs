@@ -10,14 +10,12 @@ namespace Workbook.Gfs;
 public sealed record FindLocation(string File, int Index) : Message;
 
 /// <summary>
-/// A client asks for a chunk's primary. The master creates the file, or the chunk after its last
-/// one, on demand.
+/// Step 1: a client asks for a chunk's primary. The master creates the file, or the chunk after its
+/// last one, on demand.
 /// </summary>
 /// <param name="File">The file's path.</param>
 /// <param name="Index">The chunk's index in the file, from 0. Null means the last chunk.</param>
-/// <param name="FailedVersion">
-/// A chunk version whose primary has failed the client, or null.
-/// </param>
+/// <param name="FailedVersion">A version whose primary has failed the client, or null.</param>
 /// <param name="DeletedAt">The time from the master's <see cref="FileDeleted"/>, or null.</param>
 public sealed record FindLeaseHolder(
     string File, int? Index = null, HeldChunk? FailedVersion = null, TimeSpan? DeletedAt = null) : Message;
@@ -29,7 +27,7 @@ public sealed record FindLeaseHolder(
 /// <param name="At">The time of the latest deletion, on the master's clock.</param>
 public sealed record FileDeleted(TimeSpan At) : Message;
 
-/// <summary>The location of a chunk: the servers that have its newest version.</summary>
+/// <summary>Step 2: the location of a chunk, on the servers with its newest version.</summary>
 /// <param name="Index">The chunk's index in its file, from 0.</param>
 /// <param name="Handle">The chunk's number, which no other chunk ever has.</param>
 /// <param name="Version">Its version; a server with an older one has missed something.</param>
@@ -76,61 +74,53 @@ public sealed record Done : Message;
 /// <param name="Handle">The chunk.</param>
 /// <param name="CopyOf">A chunk on the same server to copy, or null for an empty chunk.</param>
 /// <param name="Incarnation">The boot of the server that the order is for, from 1.</param>
-public sealed record CreateChunk(long Handle, long Version, long? CopyOf = null, long Incarnation = 1) : Message;
+public sealed record CreateChunk(long Handle, long Version, long? CopyOf = null, long Incarnation = 1)
+    : Message, IRequest<Done>;
 
-/// <summary>
-/// The master gives a chunk a new version. Orders under the old version are void.
-/// </summary>
-public sealed record RaiseVersion(long Handle, long Version) : Message;
+/// <summary>The master gives a chunk a new version. Orders under the old one are void.</summary>
+public sealed record RaiseVersion(long Handle, long Version) : Message, IRequest<Done>;
 
 /// <summary>The master makes a server the chunk's primary for a limited time.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Secondaries">The other replicas.</param>
 /// <param name="Length">The length of the lease, from when this message arrives.</param>
 public sealed record GrantLease(long Handle, long Version, IReadOnlyList<NodeId> Secondaries, TimeSpan Length)
-    : Message;
+    : Message, IRequest<Done>;
 
 /// <summary>The master asks for a lease back.</summary>
-public sealed record RevokeLease(long Handle, long Version) : Message;
+public sealed record RevokeLease(long Handle, long Version) : Message, IRequest<Done>;
 
-/// <summary>
-/// The unique id of pushed data or of an order: a client's name, and a number that the client
-/// assigns.
-/// </summary>
+/// <summary>The unique id of pushed data or of an order, which its client assigns.</summary>
 public readonly record struct DataId(string Client, long Number);
 
 /// <summary>
-/// Data that flows along the chain of replicas (§3.2). Each keeps it in memory until the primary
+/// Step 3: data flows along the chain of replicas (§3.2). Each keeps it in memory until the primary
 /// says where it goes.
 /// </summary>
 /// <param name="Id">The data's id.</param>
 /// <param name="Bytes">The data.</param>
 /// <param name="Chain">The servers that do not have it yet.</param>
-public sealed record PushData(DataId Id, byte[] Bytes, IReadOnlyList<NodeId> Chain) : Message
+public sealed record PushData(DataId Id, byte[] Bytes, IReadOnlyList<NodeId> Chain) : Message, IRequest<Done>
 {
     /// <inheritdoc/>
     public override long WireBytes() => Bytes.Length;
 }
 
-/// <summary>
-/// A client asks the primary to append pushed data to a chunk, or to write it at an offset.
-/// </summary>
+/// <summary>Step 4: a client asks the primary to append or write the pushed data.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">Its version, as far as the client knows.</param>
-/// <param name="Offset">
-/// The offset in the chunk. Null means a record append, for which the primary chooses the offset.
-/// </param>
+/// <param name="Offset">The offset in the chunk; null for a record append.</param>
 public sealed record Mutate(long Handle, long Version, DataId Data, int? Offset = null) : Message;
 
-/// <summary>The primary tells a secondary what to write, and where.</summary>
+/// <summary>Step 5: the primary tells a secondary what to write, and where.</summary>
 /// <param name="Handle">The chunk.</param>
 /// <param name="Version">The version under which the primary leads.</param>
 /// <param name="Serial">The place of this change in the primary's order, from 1.</param>
 /// <param name="Offset">The offset in the chunk.</param>
 /// <param name="Data">The data; null fills the rest of the chunk with zeros.</param>
-public sealed record Apply(long Handle, long Version, long Serial, int Offset, DataId? Data) : Message;
+public sealed record Apply(long Handle, long Version, long Serial, int Offset, DataId? Data) : Message, IRequest<Done>;
 
-/// <summary>The data is on all replicas.</summary>
+/// <summary>Step 7: the data is on all replicas.</summary>
 /// <param name="Offset">
 /// The data's offset. The primary gives it within the chunk, and the client library within the
 /// file.
@@ -160,7 +150,7 @@ public sealed record ChunkData(byte[] Bytes, long Version) : Message
 /// <param name="Version">Its version, which both must agree on.</param>
 /// <param name="From">A server that has the chunk.</param>
 /// <param name="Incarnation">The boot of the server that the order is for, from 1.</param>
-public sealed record CloneChunk(long Handle, long Version, NodeId From, long Incarnation = 1) : Message;
+public sealed record CloneChunk(long Handle, long Version, NodeId From, long Incarnation = 1) : Message, IRequest<Done>;
 
 /// <summary>A replica: a chunk's handle and its version.</summary>
 public readonly record struct HeldChunk(long Handle, long Version);
@@ -170,9 +160,7 @@ public readonly record struct Failing(long Handle, NodeId Server);
 
 /// <summary>A server tells the master what it has.</summary>
 /// <param name="Chunks">All its chunks.</param>
-/// <param name="LeasesToExtend">
-/// The chunks for which it is the primary, and which are still being changed.
-/// </param>
+/// <param name="LeasesToExtend">Its leases on chunks that are still being changed.</param>
 /// <param name="Failures">The faulty replicas that it has noticed.</param>
 /// <param name="Incarnation">The number of the server's boot, from 1.</param>
 public sealed record HeartBeat(
@@ -180,15 +168,13 @@ public sealed record HeartBeat(
     IReadOnlyList<HeldChunk> LeasesToExtend,
     IReadOnlyList<Failing> Failures,
     long Incarnation = 1)
-    : Message;
+    : Message, IRequest<HeartBeatReply>;
 
 /// <summary>A server that has long heard nothing from the master asks for any answer.</summary>
-public sealed record Handshake : Message;
+public sealed record Handshake : Message, IRequest<Done>;
 
 /// <summary>The master's answer.</summary>
-/// <param name="Extended">
-/// The extended leases, which count from when the server sent the heartbeat.
-/// </param>
+/// <param name="Extended">The extended leases, counted from the heartbeat's sending.</param>
 /// <param name="Garbage">
 /// The replicas that the server may delete, unless it has a newer version by now.
 /// </param>
@@ -202,9 +188,7 @@ public abstract record FileOrder(string File) : Message
     public DataId Id { get; init; }
 }
 
-/// <summary>
-/// Asks the master to let a new file have the same content as another one (§3.4).
-/// </summary>
+/// <summary>Asks the master for a new file with the content of another (§3.4).</summary>
 public sealed record Snapshot(string From, string To) : FileOrder(From);
 
 /// <summary>Asks the master to hide a file; its chunks go later (§4.4).</summary>

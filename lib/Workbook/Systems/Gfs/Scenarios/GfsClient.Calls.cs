@@ -27,10 +27,14 @@ public sealed partial class GfsClient
     private readonly HashSet<string> _readFiles = [];
     private int _recordCount;
 
+    /// <summary>The number of duplicate records that this client has found.</summary>
+    public int DuplicatesFound { get; private set; }
+
     /// <summary>
     /// Appends a record, at least once: <see cref="Written"/> with its place in the file.
     /// </summary>
     /// <param name="text">The record's text. The default is the record's id.</param>
+    /// <seealso cref="AppendBytes"/>
     public async Task<Message> Append(string file, string? text = null)
     {
         // A client forgets its counter in a crash, so each boot has a new unique name.
@@ -42,11 +46,13 @@ public sealed partial class GfsClient
     }
 
     /// <summary>Appends bytes as they are, at least once and in one piece.</summary>
+    /// <seealso cref="AppendBytes"/>
     public Task<Message> Append(string file, byte[] bytes) => ReportOutcome(
         $"append to {file}", RunObserved(new MutationCall(file, Offset: null, bytes), () => AppendBytes(file, bytes)));
 
     /// <summary>Writes text at an offset, as UTF-8.</summary>
     /// <inheritdoc cref="Write(string, long, byte[])"/>
+    /// <seealso cref="WriteParts"/>
     public Task<Message> Write(string file, long offset, string text) =>
         Write(file, offset, Encoding.UTF8.GetBytes(text));
 
@@ -54,6 +60,7 @@ public sealed partial class GfsClient
     /// Writes at an offset in a file. A write that is long, or crosses the end of a chunk, becomes
     /// several operations, and other writes may come between them.
     /// </summary>
+    /// <seealso cref="WriteParts"/>
     public Task<Message> Write(string file, long offset, byte[] bytes)
     {
         CheckRange(offset, bytes.Length);
@@ -64,6 +71,7 @@ public sealed partial class GfsClient
     /// <summary>
     /// Forgets the cached locations of the file's chunks, so that the next access asks the master.
     /// </summary>
+    /// <seealso cref="ForgetLocations"/>
     public void Open(string file)
     {
         if (rules.ForgetLocations) _readFiles.Remove(file);
@@ -71,6 +79,7 @@ public sealed partial class GfsClient
     }
 
     /// <summary>Reads a part of a file, as far as the file goes: <see cref="ChunkData"/>.</summary>
+    /// <seealso cref="ReadParts"/>
     public Task<Message> Read(string file, long offset, int length)
     {
         CheckRange(offset, length);
@@ -96,6 +105,7 @@ public sealed partial class GfsClient
     /// Whether to open the file first, and so ask the master where the chunks are.
     /// </param>
     /// <returns>The records, or null and a reason if a part cannot be read.</returns>
+    /// <seealso cref="ScanRecords"/>
     public async Task<(IReadOnlyList<GfsRecord>? Records, Refused? Why)> ReadRecords(
         string file, bool filter = true, bool open = true)
     {
@@ -114,6 +124,7 @@ public sealed partial class GfsClient
     /// Asks the master for an operation on metadata: <see cref="Snapshot"/>, <see cref="Delete"/>
     /// or <see cref="Undelete"/>.
     /// </summary>
+    /// <seealso cref="AskMasterOnce"/>
     public Task<Message> SendOrder(FileOrder order) =>
         ReportOutcome("order", RunObserved(new OrderCall(order), () => AskMasterOnce(order)));
 
@@ -122,6 +133,19 @@ public sealed partial class GfsClient
         var reply = await operation;
         RecordOutcome(name, reply);
         return reply;
+    }
+
+    private void RecordOutcome(string operation, Message reply)
+    {
+        if (reply is not Refused refusal)
+        {
+            RecordAnswer();
+            return;
+        }
+
+        var reason = refusal.Why.TrimEnd('.');
+        if (IsFinalReply(reply)) RecordFailure(FailureKind.Refused, $"can't do its {operation}. {reason}");
+        else RecordFailure(FailureKind.GaveUp, $"has given up its {operation}. {reason}");
     }
 
     private void CheckRange(long offset, int length)
