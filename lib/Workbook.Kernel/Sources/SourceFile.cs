@@ -44,6 +44,19 @@ internal sealed class SourceFile
         return parameter is null ? null : LineOfToken(parameter.Identifier);
     }
 
+    /// <summary>The lines that declare a method with that name, in any type.</summary>
+    public IEnumerable<int> LinesOfMethods(string name) =>
+        Methods.Select(method => method.Identifier).Where(token => token.ValueText == name).Select(LineOfToken);
+
+    /// <summary>The name in the <c>seealso</c> tag of the method on a line, or null.</summary>
+    public string? SeeAlsoAt(int line) => Methods.Where(method => LineOfToken(method.Identifier) == line)
+        .SelectMany(method => method.DescendantNodes(descendIntoTrivia: true).OfType<XmlEmptyElementSyntax>())
+        .Where(tag => tag.Name.LocalName.ValueText == "seealso")
+        .SelectMany(tag => tag.DescendantNodes().OfType<NameMemberCrefSyntax>())
+        .FirstOrDefault()?.Name.ToString();
+
+    private IEnumerable<MethodDeclarationSyntax> Methods => _root.DescendantNodes().OfType<MethodDeclarationSyntax>();
+
     private IEnumerable<MemberDeclarationSyntax> FindDeclarations(INamedTypeSymbol type)
     {
         var candidates = type.ContainingType is { } outer

@@ -48,18 +48,31 @@ internal sealed class SourceLinks
         // then the one that is named after the type.
         var files = documents.FilesOf(type.MetadataToken)
             .OrderByDescending(file => file == body?.File)
-            .ThenByDescending(file => Path.GetFileNameWithoutExtension(NormalizeSlashes(file)) == type.Name);
+            .ThenByDescending(file => Path.GetFileNameWithoutExtension(NormalizeSlashes(file)) == type.Name)
+            .ToList();
         foreach (var file in files)
         {
             if (_repositoryPaths.GetOrAdd(file, FindInRepository) is not { } path) continue;
 
             var source = _files.GetOrAdd(path, Parse);
             var bodyLine = file == body?.File ? body?.Line : null;
-            if (source?.LineOf(symbol, bodyLine) is { } line) return new SourcePlace(path, line);
+            if (source?.LineOf(symbol, bodyLine) is not { } line) continue;
+
+            // A client's call only keeps the record. Its seealso tag names the protocol's method.
+            var place = new SourcePlace(path, line);
+            var protocol = path.EndsWith(".Calls.cs", StringComparison.Ordinal) ? source.SeeAlsoAt(line) : null;
+            return protocol is null ? place : FindMethods(protocol, files).FirstOrDefault(place);
         }
 
         return null;
     }
+
+    private IEnumerable<SourcePlace> FindMethods(string name, IEnumerable<string> files) =>
+        from file in files
+        let path = _repositoryPaths.GetOrAdd(file, FindInRepository)
+        where path is not null
+        from line in _files.GetOrAdd(path, Parse)?.LinesOfMethods(name) ?? []
+        select new SourcePlace(path, line);
 
     /// <summary>
     /// The path from the repository's folder on; a library that was built elsewhere is matched by
