@@ -89,7 +89,8 @@ internal sealed partial class SpannerServer(
     /// <summary>A snapshot read at t (§4.1.3): any replica answers once t ≤ t_safe.</summary>
     private async Task AnswerRead(SnapshotRead read, Sender from)
     {
-        if (rules.WaitForSafeTime && !await TryAwaitSafeTime(read.At, from.Node)) return;
+        var mustWait = rules.WaitForSafeTime && SafeTime < read.At;
+        if (mustWait && !await TryAwaitSafeTime(read.At, from.Node)) return;
         NoteIfUnsafe(read);
         var values = read.Keys.Select(key => VersionAt(key, read.At)).ToList();
 
@@ -107,7 +108,7 @@ internal sealed partial class SpannerServer(
     /// </summary>
     private async Task<bool> TryAwaitSafeTime(TimeSpan time, NodeId reader)
     {
-        if (SafeTime < time) Note(new SafeTimeAwaited(reader.Name, SafeTime));
+        Note(new SafeTimeAwaited(reader.Name, SafeTime));
         var deadline = Now + options.ClientTimeout;
         while (SafeTime < time)
         {
@@ -208,8 +209,11 @@ internal sealed partial class SpannerServer(
     private void NoteIfUnsafe(SnapshotRead read)
     {
         if (_loggedUpTo < read.At) Note(new ServedBeyondLog(read, _loggedUpTo));
-        foreach (var undecided in _preparesByTransaction.Values.Where(prepare => prepare.At <= read.At))
-            Note($"answers as of {FormatTime(read.At)}, although {undecided.Name} is undecided");
+        foreach (var prepare in _preparesByTransaction.Values)
+        {
+            if (prepare.At <= read.At)
+                Note($"answers as of {FormatTime(read.At)}, although {prepare.Name} is undecided");
+        }
     }
 
     private static string FormatTime(TimeSpan time) => TrueTime.Format(time);

@@ -1,5 +1,3 @@
-using Workbook.Sim;
-
 namespace Workbook.Transactions;
 
 // Two-phase locking (§9.5.3): a transaction locks each record that it uses, and unlocks at its end.
