@@ -68,14 +68,12 @@ public sealed partial class CopsClient : ScriptedProcess<CopsClient>
         var results = replies.Select(reply => reply.Stored).ToArray();
 
         // The second round gets the causally correct version of each key that came back too old.
+        // It goes key by key, so each result counts towards the next key's version.
         for (var index = 0; index < keys.Count; index++)
         {
             var key = keys[index];
             var correctVersion = FindCausallyCorrectVersion(key, keys, results);
-            if (correctVersion == results[index].Version) continue;
-            if (!Obeys(_rules.SecondRound, $"does not read {key} again, although another result needs a newer one"))
-                continue;
-
+            if (correctVersion == results[index].Version || !MayReadAgain(key)) continue;
             if (await TryGetVersion(key, correctVersion, deadline) is not { } found) return null;
             results[index] = found.Stored;
             SecondRounds++;
@@ -84,6 +82,9 @@ public sealed partial class CopsClient : ScriptedProcess<CopsClient>
         foreach (var (key, stored) in keys.Zip(results)) UpdateContext(key, stored);
         return results;
     }
+
+    private bool MayReadAgain(string key) =>
+        Obeys(_rules.SecondRound, orNote: $"does not read {key} again, although another result needs a newer one");
 
     /// <summary>The paper's <c>ccv</c>: a key's highest version that any result needs.</summary>
     private static Stamp FindCausallyCorrectVersion(string key, IReadOnlyList<string> keys, Stored[] results)

@@ -23,7 +23,7 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
     private readonly HashSet<Dependency> _storedVersions = [];
 
     /// <summary>The remote writes that wait for their dependencies.</summary>
-    private readonly HashSet<Dependency> _hiddenWrites = [];
+    private readonly HashSet<Dependency> _uncommittedWrites = [];
     private readonly List<(Dependency Needed, Caller Asker)> _pendingChecks = [];
     private readonly Dictionary<(string Client, int Number), Stamp> _versionByPut = [];
     private Journal<Shown>? _journal;
@@ -62,8 +62,7 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
         if (_versionByPut.TryGetValue((put.Client, put.Number), out var earlierVersion)) return earlierVersion;
 
         var version = AssignVersion(put);
-        var storesAll = Obeys(rules.AllDependencies, orNote: new DependenciesLeftOut(put.Key, put.Value));
-        var stored = new Stored(put.Value, version, storesAll ? put.Dependencies : put.Nearest);
+        var stored = new Stored(put.Value, version, DependenciesToStore(put));
         var write = new Replicate(put.Key, stored, put.Nearest);
 
         // A new write wins over every version that this server has seen.
@@ -73,7 +72,10 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
         return version;
     }
 
-    /// <summary>A Lamport timestamp: above the server's clock and all dependencies.</summary>
+    private IReadOnlyList<Dependency> DependenciesToStore(PutAfter put) =>
+        Obeys(rules.AllDependencies, new DependenciesLeftOut(put.Key, put.Value)) ? put.Dependencies : put.Nearest;
+
+    /// <summary>A Lamport timestamp: max(the server's clock, all dependencies) + 1.</summary>
     private Stamp AssignVersion(PutAfter put)
     {
         var highestTime = rules.ClockFromDependencies
@@ -112,16 +114,16 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
         if (!_storedVersions.Contains(write))
         {
             // Drop a resent write if the handler of its first copy still waits for dependencies.
-            if (!_hiddenWrites.Add(write)) return;
-            if (rules.CheckDependencies) await Task.WhenAll(put.Nearest.Select(AwaitDependency));
-            _hiddenWrites.Remove(write);
+            if (!_uncommittedWrites.Add(write)) return;
+            if (rules.CheckDependencies) await Task.WhenAll(put.Nearest.Select(SendDepCheck));
+            _uncommittedWrites.Remove(write);
             CommitVersion(new Shown(put));
         }
 
         from.Reply(new Written(version));
     }
 
-    private Task<Visible> AwaitDependency(Dependency needed)
+    private Task<Visible> SendDepCheck(Dependency needed)
     {
         var server = placement.ServerOf(needed.Key, placement.DatacenterOf(Self));
         return CallWithRetry(server, new DepCheck(needed), options.RepeatAfter);
@@ -144,7 +146,7 @@ public sealed class CopsServer(CopsPlacement placement, CopsRules rules, CopsOpt
 
     private void ConfirmDependency(Dependency needed, Caller asker)
     {
-        if (!_storedVersions.Contains(needed)) Note($"confirms {needed}, but has only a later version");
+        if (!HasStored(needed)) Note($"confirms {needed}, but has only a later version");
         AssertInvariant(HasStored(needed));
         Reply(asker, new Visible());
     }

@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 // Leases (§3.1). A new lease, a snapshot and a clone all need a chunk that nobody is changing, so
-// each begins with StopMutations.
+// each begins with RevokeAndRaiseVersion.
 public sealed partial class GfsMaster
 {
     /// <summary>Figure 2, steps 1 and 2: names the primary, or grants a lease first.</summary>
@@ -21,7 +21,11 @@ public sealed partial class GfsMaster
 
         // A snapshot shares this chunk, so it is copied before the first write (§3.4).
         if (_log.CountReferences(handle) > 1) return await AllocateChunk(request.File, file, index, copyOf: handle);
+        return await FindOrGrantLease(request, index, handle);
+    }
 
+    private async Task<Message> FindOrGrantLease(FindLeaseHolder request, int index, long handle)
+    {
         // A replica holds the lease.
         var chunk = _chunks[handle];
         var hasPrimaryFailed = request.FailedVersion == new HeldChunk(handle, VersionOf(handle));
@@ -30,7 +34,7 @@ public sealed partial class GfsMaster
 
         // Otherwise the chunk gets a new version (§4.5), and an up-to-date replica gets the lease.
         _busyChunks.Add(handle);
-        var replicas = await StopMutations(handle);
+        var replicas = await RevokeAndRaiseVersion(handle);
         var reply = replicas.Count > 0
             ? await GrantNewLease(index, handle, replicas)
             : RefuseUnavailable(request.File, index, handle);
@@ -79,7 +83,7 @@ public sealed partial class GfsMaster
     /// Stops all mutations of a chunk, and raises its version, so that a replica that does not
     /// answer becomes stale. Returns the up-to-date replicas.
     /// </summary>
-    private async Task<IReadOnlyList<NodeId>> StopMutations(long handle, NodeId? excludedServer = null)
+    private async Task<IReadOnlyList<NodeId>> RevokeAndRaiseVersion(long handle, NodeId? excludedServer = null)
     {
         var chunk = _chunks[handle];
 
@@ -194,7 +198,7 @@ public sealed partial class GfsMaster
     {
         if (file.Chunks.Any(_busyChunks.Contains)) return false;
         _busyChunks.UnionWith(file.Chunks);
-        var replicasPerChunk = await Task.WhenAll(file.Chunks.Select(handle => StopMutations(handle)));
+        var replicasPerChunk = await Task.WhenAll(file.Chunks.Select(handle => RevokeAndRaiseVersion(handle)));
         _busyChunks.ExceptWith(file.Chunks);
         return Array.TrueForAll(replicasPerChunk, replicas => replicas.Count > 0);
     }

@@ -53,7 +53,7 @@ public sealed partial class GfsMaster
     {
         _runningClones++;
         _busyChunks.Add(handle);
-        var replicas = rules.QuietWhileCloning ? await StopMutations(handle) : CurrentReplicasOf(handle);
+        var replicas = rules.QuietWhileCloning ? await RevokeAndRaiseVersion(handle) : CurrentReplicasOf(handle);
         if (replicas.Count > 0 && !replicas.Contains(target))
         {
             var version = VersionOf(handle);
@@ -83,7 +83,7 @@ public sealed partial class GfsMaster
         if (isLastReplica || _busyChunks.Contains(handle)) return;
 
         _busyChunks.Add(handle);
-        await StopMutations(handle, excludedServer: faultyServer);
+        await RevokeAndRaiseVersion(handle, excludedServer: faultyServer);
         _busyChunks.Remove(handle);
     }
 

@@ -7,7 +7,8 @@ namespace Workbook.KeyValue;
 /// <summary>
 /// A client's entry in the duplicate table: its last executed request, and the reply.
 /// </summary>
-/// <param name="Sequence">The number of the request.</param>
+/// <param name="Sequence">The request's <em>serial number</em> (§8).</param>
+/// <param name="Reply">Its <em>response</em>.</param>
 public sealed record Session(long Sequence, KeyValueReply Reply);
 
 /// <summary>
@@ -64,7 +65,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     private void Write(KeyValueRequest request, Sender from)
     {
         if (Rules.ReplyAfterCommit) Propose(request, from);
-        else from.Reply(Propose(request).IsLeader ? PreviewReply(request) : NotLeader());
+        else ReplyBeforeCommit(request, from);
     }
 
     /// <summary>Any other server rejects the request, and names the leader that it knows.</summary>
@@ -79,7 +80,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
             return savedReply;
         }
 
-        AssertInvariant(!_sessions.TryGetValue(request.ClientId, out var last) || request.Sequence > last.Sequence);
+        AssertInvariant(FindReplyToDuplicate(request) is null);
         var reply = Execute(request);
         if (Rules.DuplicateTable) SaveReply(request, reply);
         return reply;
@@ -115,17 +116,18 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
 
     private void Read(Get get, Sender from)
     {
-        if (!Rules.ConfirmGets) from.Reply(Raft.GetState().IsLeader ? PreviewReply(get) : NotLeader());
+        if (!Rules.ConfirmGets) ReplyWithoutConfirming(get, from);
         else if (_options.Reads == ReadMode.Log) Propose(get, from);
         else ConfirmAndRead(get, from);
     }
 
-    /// <summary>Answers without a log entry, once Raft has taken §8's two precautions.</summary>
+    /// <summary>
+    /// Answers without a log entry, after §8's two precautions: the leader has committed its no-op,
+    /// and a majority has answered a round of heartbeats.
+    /// </summary>
     private void ConfirmAndRead(Get get, Sender from)
     {
-        var raft = Raft as RaftServer ?? throw new InvalidOperationException($"{Raft.GetType().Name} cannot confirm "
-            + "reads; only the library's RaftServer can. Set Reads to ReadMode.Log.");
-
+        var raft = ConfirmingRaft;
         var committedOnArrival = raft.CommitIndex;
         raft.Read(_options.Reads, isLeader =>
         {
@@ -141,6 +143,14 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// </summary>
     private KeyValueReply PreviewReply(KeyValueRequest request) =>
         request.Apply(_data.GetValueOrDefault(request.Key)).Reply;
+
+    // Two mistakes, each made only while its rule is off
+
+    private void ReplyBeforeCommit(KeyValueRequest request, Sender from) =>
+        from.Reply(Propose(request).IsLeader ? PreviewReply(request) : NotLeader());
+
+    private void ReplyWithoutConfirming(Get get, Sender from) =>
+        from.Reply(Raft.GetState().IsLeader ? PreviewReply(get) : NotLeader());
 
     // Snapshots (§7)
 
@@ -165,6 +175,9 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     // Settings, and what pictures and scenarios need
 
     private KeyValueRules Rules => _options.Rules;
+
+    private RaftServer ConfirmingRaft => Raft as RaftServer ?? throw new InvalidOperationException(
+        $"{Raft.GetType().Name} cannot confirm reads; only the library's RaftServer can. Set Reads to ReadMode.Log.");
 
     /// <summary>Assertions hold only with all rules, the store's and Raft's.</summary>
     protected override bool AreAllRulesOn => Rules == KeyValueRules.All && HasSoundLog;

@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Three additions to Figure 2's elections. Stickiness and pre-vote keep a working leader in
-/// office, and check quorum removes a leader that has lost its majority.
+/// Where the extensions join Figure 2, and three of them. Stickiness and pre-vote keep a working
+/// leader in office, and check quorum removes a leader that has lost its majority.
 /// </summary>
 public sealed partial class RaftServer
 {
@@ -37,6 +37,30 @@ public sealed partial class RaftServer
             default:
                 return false;
         }
+    }
+
+    private void ContinueExtensions(Follower follower)
+    {
+        ContinueTransfer(follower);
+        PromoteNewServers();
+    }
+
+    private void ResetLeaderExtensions()
+    {
+        _firstIndexOfTerm = Log.LastIndex + 1;
+        _leaseStart = null;
+        _hasHandedOver = false;
+        _unconfirmedRounds.Clear();
+    }
+
+    private void CancelLeaderExtensions()
+    {
+        _transferTarget = null;
+        _requestedGroup = null;
+        if (_pendingReads.Count == 0) return;
+        PendingRead[] failedReads = [.. _pendingReads];
+        _pendingReads.Clear();
+        foreach (var read in failedReads) read.Answer(false);
     }
 
     // Leader stickiness (the end of §6)

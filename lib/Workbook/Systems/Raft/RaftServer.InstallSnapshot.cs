@@ -94,7 +94,7 @@ public sealed partial class RaftServer
         AdoptTermIfLater(reply.Term);
         if (Role != Role.Leader || FollowerOf(from) is not { } follower) return;
         if (Rules.IgnoreOldReplies && reply.Term != CurrentTerm) return;
-        RecordReply(follower, reply.Round);
+        RecordAnsweredRound(follower, reply.Round);
         AdvanceMatchIndex(follower, reply.LastIncludedIndex);
     }
 }

@@ -82,8 +82,8 @@ public sealed partial class RaftServer
         }
         else
         {
-            BeginRound();
-            foreach (var follower in _followers.Values) ReplicateTo(follower);
+            BeginReadRound();
+            foreach (var follower in _followers.Values) SendAppendEntries(follower);
             _pendingReads.Add(new PendingRead(index, _round, answer));
         }
 
@@ -101,31 +101,13 @@ public sealed partial class RaftServer
 
     private TimeSpan LeaseLength => _options.ElectionTimeoutMin * (1 - _options.ClockDriftBound);
 
-    private void BeginLeadership()
-    {
-        _firstIndexOfTerm = Log.LastIndex + 1;
-        _leaseStart = null;
-        _hasHandedOver = false;
-        _unconfirmedRounds.Clear();
-    }
-
-    private void EndLeadership()
-    {
-        _transferTarget = null;
-        _requestedGroup = null;
-        if (_pendingReads.Count == 0) return;
-        PendingRead[] failedReads = [.. _pendingReads];
-        _pendingReads.Clear();
-        foreach (var read in failedReads) read.Answer(false);
-    }
-
-    private void BeginRound()
+    private void BeginReadRound()
     {
         _round++;
         _unconfirmedRounds.Enqueue((_round, Now));
     }
 
-    private void RecordReply(Follower follower, long round)
+    private void RecordAnsweredRound(Follower follower, long round)
     {
         follower.HeardAt = Now;
         follower.CatchUpIndex ??= Log.LastIndex;

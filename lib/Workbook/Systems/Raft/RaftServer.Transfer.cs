@@ -49,7 +49,7 @@ public sealed partial class RaftServer
         if (_transferTarget != follower.Id) return;
         if (follower.MatchIndex < Log.LastIndex)
         {
-            ReplicateTo(follower);
+            SendAppendEntries(follower);
             return;
         }
 

@@ -103,9 +103,33 @@ public sealed partial class RaftServer : RaftPeer
 
     // Rules for all servers
 
+    /// <summary>Applies entries until lastApplied reaches commitIndex (§5.3).</summary>
+    private void ApplyCommitted()
+    {
+        AssertInvariant(LastDeliveredIndex <= LastApplied);
+        AssertInvariant(LastApplied <= CommitIndex && CommitIndex <= Log.LastIndex);
+        while (LastApplied < CommitIndex)
+        {
+            LastApplied++;
+            var entry = Log[LastApplied];
+            if (entry.Kind == EntryKind.Command) Apply(LastApplied, entry.Command);
+        }
+
+        AnswerReads();
+    }
+
+    /// <summary>
+    /// A message of a later term makes a server of any role a follower of that term (§5.1).
+    /// </summary>
+    private void AdoptTermIfLater(long term)
+    {
+        if (term > CurrentTerm) BecomeFollower(term);
+    }
+
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
+        // Stickiness, pre-vote and transfer may take a message before Figure 2 sees it.
         if (TryHandleExtension(message, from)) return;
         switch (message)
         {
@@ -130,29 +154,6 @@ public sealed partial class RaftServer : RaftPeer
         }
     }
 
-    /// <summary>Applies entries until lastApplied reaches commitIndex (§5.3).</summary>
-    private void ApplyCommitted()
-    {
-        AssertInvariant(LastDeliveredIndex <= LastApplied);
-        AssertInvariant(LastApplied <= CommitIndex && CommitIndex <= Log.LastIndex);
-        while (LastApplied < CommitIndex)
-        {
-            LastApplied++;
-            var entry = Log[LastApplied];
-            if (entry.Kind == EntryKind.Command) Apply(LastApplied, entry.Command);
-        }
-
-        AnswerReads();
-    }
-
-    /// <summary>
-    /// A message of a later term makes a server of any role a follower of that term (§5.1).
-    /// </summary>
-    private void AdoptTermIfLater(long term)
-    {
-        if (term > CurrentTerm) BecomeFollower(term);
-    }
-
     /// <summary>
     /// Makes this server a follower of that term. A leader steps down here: when it sees a later
     /// term (§5.1), when it has committed its own removal from the group (§6), or when no majority
@@ -172,7 +173,7 @@ public sealed partial class RaftServer : RaftPeer
 
         Role = Role.Follower;
         _followers.Clear();
-        EndLeadership();
+        CancelLeaderExtensions();
         if (hasChanged) RecordEvent(RoleEvent);
     }
 

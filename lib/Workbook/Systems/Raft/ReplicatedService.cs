@@ -30,14 +30,6 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     where TCommand : class
     where TState : class
 {
-    private const int CacheSize = 256;
-
-    // The simulated network passes objects by reference, so every server gets the very string that
-    // the leader serialized. This cache finds the command by that string's identity, which saves
-    // parsing it. Text that was read from a disk is a new string, and is parsed.
-    [ThreadStatic]
-    private static (string Line, TCommand Command)[]? _parseCache;
-
     /// <summary>
     /// The clients that wait for an entry, at most one per index. A client is removed exactly when
     /// it gets its reply.
@@ -177,6 +169,14 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
         var term = Raft is RaftServer raft ? raft.Log.TermAt(index) : Raft.GetState().Term;
         return term == client.Term || NamesItsRequest(ParseCommand(command));
     }
+
+    private const int CacheSize = 256;
+
+    // The simulated network passes objects by reference, so every server gets the very string that
+    // the leader serialized. This cache finds the command by that string's identity, which saves
+    // parsing it. Text that was read from a disk is a new string, and is parsed.
+    [ThreadStatic]
+    private static (string Line, TCommand Command)[]? _parseCache;
 
     private static string SerializeCommand(TCommand command)
     {

@@ -52,6 +52,21 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
         }
     }
 
+    /// <summary>
+    /// Decides a transaction once, however often the client asks. Returns null for a transaction
+    /// from another life, whose outcome may be forgotten.
+    /// </summary>
+    private Task<bool>? DecideOnce(TryToCommit request)
+    {
+        if (_decisionsByTransaction.TryGetValue(request.Transaction, out var earlierDecision)) return earlierDecision;
+        if (_commitsByTransaction.ContainsKey(request.Transaction)) return Task.FromResult(true);
+        if (LifeOf(request.Transaction) != LifeStartIndex) return null;
+
+        var decision = RunTwoPhaseCommit(request);
+        _decisionsByTransaction[request.Transaction] = decision;
+        return decision;
+    }
+
     private async Task<bool> RunTwoPhaseCommit(TryToCommit request)
     {
         var name = request.Transaction;
@@ -68,10 +83,7 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
 
         // The commit point: once this entry is in the log, the transaction has committed.
         var committed = new Committed(name, servers);
-        if (Obeys(rules.ForceDecision, orNote: new DecisionKeptInMemory(name)))
-            await ForceToLog(committed, LifeOf(name));
-        else
-            Apply(committed);
+        await LogCommit(committed);
 
         // Phase 2: tell the servers. The client need not wait for that.
         Spawn(() => AnnounceCommit(committed));
@@ -90,6 +102,14 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
             attempts++;
             return attempts < MaxAttempts;
         }
+    }
+
+    private Task LogCommit(Committed committed)
+    {
+        var name = committed.Transaction;
+        if (Obeys(rules.ForceDecision, new DecisionKeptInMemory(name))) return ForceToLog(committed, LifeOf(name));
+        Apply(committed);
+        return Task.CompletedTask;
     }
 
     /// <summary>
@@ -149,21 +169,6 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     {
         if (entry is Committed committed) _commitsByTransaction[committed.Transaction] = committed;
         if (entry is Finished finished) _commitsByTransaction.Remove(finished.Transaction);
-    }
-
-    /// <summary>
-    /// Decides a transaction once, however often the client asks. Returns null for a transaction
-    /// from another life, whose outcome may be forgotten.
-    /// </summary>
-    private Task<bool>? DecideOnce(TryToCommit request)
-    {
-        if (_decisionsByTransaction.TryGetValue(request.Transaction, out var earlierDecision)) return earlierDecision;
-        if (_commitsByTransaction.ContainsKey(request.Transaction)) return Task.FromResult(true);
-        if (LifeOf(request.Transaction) != LifeStartIndex) return null;
-
-        var decision = RunTwoPhaseCommit(request);
-        _decisionsByTransaction[request.Transaction] = decision;
-        return decision;
     }
 
     /// <summary><c>T3.7</c> is a transaction of life 7, and <c>T3</c> one of life 1.</summary>

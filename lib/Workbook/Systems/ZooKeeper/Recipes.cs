@@ -14,191 +14,6 @@ public static class Recipes
     internal const int SequenceDigits = 10;
 
     /// <summary>
-    /// The lecture's election, and the paper's simple lock: one creates the znode, all others watch
-    /// it and try again when it is gone. The winner is a session, so its further calls return the
-    /// same epoch.
-    /// </summary>
-    /// <returns>The zxid of the znode's creation: no two winners have the same, and later ones have
-    /// greater ones, so it serves as an epoch.</returns>
-    public static Task<long> WinElection(this ZooKeeperClient client, string path) =>
-        ClaimZnode(client, path, client.Self.Name);
-
-    /// <summary>
-    /// Waits for a lock. Each client's sequential znode is its place in the queue, and it watches
-    /// the znode before its own (§2.4). Two calls on one client exclude each other, too.
-    /// </summary>
-    /// <param name="client">The client that wants the lock.</param>
-    /// <param name="root">The lock's znode, which must exist.</param>
-    /// <param name="rules">Whether it watches only the one before, and looks again when it is
-    /// woken.</param>
-    /// <param name="isMarked">
-    /// Whether the znode's name has a random marker, so that the client can find it if the reply is
-    /// lost.
-    /// </param>
-    /// <returns>The path to pass to <see cref="Leave"/>.</returns>
-    public static Task<string?> Lock(
-        this ZooKeeperClient client, string root, ZooKeeperRules? rules = null, bool isMarked = true) =>
-        rules is { WatchOnlyPredecessor: false }
-            ? LockWithHerd(client, $"{root}/lock")
-            : WaitInQueue(client, root, "lock", blocks: _ => true, rules, isMarked);
-
-    /// <summary>
-    /// Waits until no writer is ahead of this client. Readers do not wait for each other.
-    /// </summary>
-    public static Task<string?> ReadLock(this ZooKeeperClient client, string root) =>
-        WaitInQueue(client, root, "read", blocks: name => !name.Contains("read-", StringComparison.Ordinal));
-
-    /// <summary>Waits until no client is ahead of this one.</summary>
-    public static Task<string?> WriteLock(this ZooKeeperClient client, string root) =>
-        WaitInQueue(client, root, "write", blocks: _ => true);
-
-    /// <summary>
-    /// Waits in a queue until no blocking znode is ahead of this client's. The numbers are the
-    /// lines of §2.4's lock without the herd effect.
-    /// </summary>
-    private static async Task<string?> WaitInQueue(
-        ZooKeeperClient client,
-        string root,
-        string kind,
-        Func<string, bool> blocks,
-        ZooKeeperRules? rules = null,
-        bool isMarked = true)
-    {
-        // 1. Create an ephemeral, sequential znode.
-        var marker = isMarked ? CreateMarker(client) : "";
-        var createReply =
-            await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
-        if (createReply.Error == ErrorCode.NoChildrenForEphemerals) return null;
-        var ownName = createReply.Path?[(root.Length + 1)..];
-
-        // Without a name, the create may still have succeeded, with only its reply lost. The
-        // client's new server must then catch up, so that the listing shows the znode.
-        if (ownName is null) await Retry(() => client.Sync());
-        while (true)
-        {
-            // 2. List the queue.
-            var listing = await Retry(() => client.GetChildren(root));
-            if (listing.Children is null) return null;
-            var queue = listing.Children.Where(name => SequenceOf(name) >= 0).OrderBy(SequenceOf).ToList();
-            if (isMarked) ownName ??= queue.Find(name => name.StartsWith(marker, StringComparison.Ordinal));
-            if (ownName is null) return await WaitInQueue(client, root, kind, blocks, rules, isMarked);
-            if (!queue.Contains(ownName)) return null;
-
-            // 3. and 4. The lowest znode has the lock. Any other finds the one just before it.
-            var predecessor = queue.TakeWhile(name => name != ownName).LastOrDefault(blocks);
-            if (predecessor is null) return $"{root}/{ownName}";
-
-            // 5. If that one still exists, wait for its watch.
-            var watch = new Watch();
-            var existsReply = await Retry(() => client.Exists($"{root}/{predecessor}", watch));
-            if (!existsReply.IsOk) continue;
-            if (!await WaitForChange(watch)) return null;
-
-            // 6. Go back to 2, because that client may only have given up.
-            if (rules is { LookAgainAfterEvent: false }) return $"{root}/{ownName}";
-        }
-    }
-
-    /// <summary>Gives a lock back, or leaves the line.</summary>
-    public static async Task Leave(this ZooKeeperClient client, string lockPath)
-    {
-        var zxidAtStart = client.LastZxidSeen;
-        while (true)
-        {
-            var deleteReply = await client.Delete(lockPath);
-            if (deleteReply.Error != ErrorCode.ConnectionLoss) return;
-
-            // The delete may have succeeded, and the next holder may have a znode of the same name.
-            // That holder may even be another script of this session.
-            if (!await client.OwnsLock(lockPath, createdUpTo: zxidAtStart)) return;
-        }
-    }
-
-    /// <summary>Whether this client's session owns a lock's znode.</summary>
-    /// <param name="createdUpTo">A znode that was created after this zxid does not count.</param>
-    internal static async Task<bool> OwnsLock(
-        this ZooKeeperClient client, string lockPath, long createdUpTo = long.MaxValue)
-    {
-        // Without the sync, a server may show a lock that has a new holder by now.
-        await Retry(() => client.Sync(lockPath));
-        var reply = await Retry(() => client.GetData(lockPath));
-        return reply.Stat is { } stat && stat.Owner == client.Session && stat.Czxid <= createdUpTo;
-    }
-
-    /// <summary>Puts something at the end of a queue.</summary>
-    /// <returns>The reply. After a connection loss, the item may be in the queue or not.</returns>
-    public static Task<ZooKeeperReply> Enqueue(this ZooKeeperClient client, string queue, string item) =>
-        client.Create($"{queue}/item-", item, CreateFlags.Sequential);
-
-    /// <summary>
-    /// Takes the oldest item of a queue, and waits while the queue is empty. Takers hold a lock,
-    /// because after a lost reply, a client could not tell its own delete from another's. An item
-    /// is lost if the session ends just after its delete. An item that another client deletes is
-    /// skipped, unless the reply to the taker's own delete is lost.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">The item's znode has children.</exception>
-    public static async Task<string?> Dequeue(this ZooKeeperClient client, string queue)
-    {
-        if (await WaitInQueue(client, queue, "taker", blocks: IsTaker) is not { } lockPath) return null;
-        while (true)
-        {
-            var watch = new Watch();
-            var listing = await Retry(() => client.GetChildren(queue, watch));
-            if (listing.Children is null) return null;
-            if (listing.Children.Where(name => !IsTaker(name)).MinBy(SequenceOf) is not { } oldest)
-            {
-                if (!await WaitForChange(watch)) return null;
-                continue;
-            }
-
-            // The lock stops only takers. Any other client may still delete or change the item.
-            var path = $"{queue}/{oldest}";
-            var item = await Retry(() => client.GetData(path));
-            var outcome = item.Stat is { } stat ? await DeleteWithRetry(client, path, stat.Version) : item.Error;
-            if (outcome is ErrorCode.NoNode or ErrorCode.BadVersion) continue;
-
-            await client.Leave(lockPath);
-            if (outcome == ErrorCode.NotEmpty)
-                throw new InvalidOperationException($"The item {path} has children: delete them before you take it.");
-            return outcome == ErrorCode.Ok ? item.Data : null;
-        }
-
-        static bool IsTaker(string name) => name.Contains("-taker-", StringComparison.Ordinal);
-    }
-
-    /// <summary>
-    /// Adds to a number. If the version shows that another client wrote in between, it reads again
-    /// and retries (lecture 9). Like any read, it may miss a znode that another client has just
-    /// created, unless you sync first.
-    /// </summary>
-    /// <param name="client">The client that adds.</param>
-    /// <param name="path">The znode.</param>
-    /// <param name="amount">The amount to add.</param>
-    /// <param name="isVersioned">
-    /// If false, another client's write in between is overwritten.
-    /// </param>
-    /// <returns>
-    /// The outcome, and the number of attempts. After a connection loss, the amount was added at most once.
-    /// </returns>
-    /// <exception cref="FormatException">The znode holds no whole number.</exception>
-    public static async Task<(ErrorCode Outcome, int Attempts)> Add(
-        this ZooKeeperClient client, string path, long amount = 1, bool isVersioned = true)
-    {
-        for (var attempts = 1; ; attempts++)
-        {
-            var readReply = await Retry(() => client.GetData(path));
-            if (readReply.Stat is null) return (readReply.Error, attempts);
-            if (!long.TryParse(readReply.Data, CultureInfo.InvariantCulture, out var number))
-                throw new FormatException($"{path} holds “{readReply.Data}”: set it to a whole number, such as 0.");
-
-            var sum = checked(number + amount);
-            var version = isVersioned ? readReply.Stat.Version : RequestProcessor.AnyVersion;
-            var writeReply = await client.SetData(path, sum.ToString(CultureInfo.InvariantCulture), version);
-            if (writeReply.Error != ErrorCode.BadVersion) return (writeReply.Error, attempts);
-        }
-    }
-
-    /// <summary>
     /// Writes a configuration of several znodes, or nothing if a part is missing or too long. Only
     /// one client may publish at a time.
     /// </summary>
@@ -274,14 +89,6 @@ public static class Recipes
     }
 
     /// <summary>
-    /// Joins a group with an ephemeral znode. Other clients see it among the group's children until
-    /// its session ends. A session that joins again keeps its first address.
-    /// </summary>
-    /// <returns>The zxid of its znode's creation.</returns>
-    public static Task<long> Join(this ZooKeeperClient client, string group, string address) =>
-        ClaimZnode(client, $"{group}/{client.Self}", address);
-
-    /// <summary>
     /// Waits until another client writes data into a znode, such as an address that was not known
     /// at the start (§2.4, rendezvous). The znode need not exist yet.
     /// </summary>
@@ -300,6 +107,126 @@ public static class Recipes
             if (reply.Data != "") return reply.Data;
             if (!await WaitForChange(watch)) return null;
         }
+    }
+
+    /// <summary>
+    /// Joins a group with an ephemeral znode. Other clients see it among the group's children until
+    /// its session ends. A session that joins again keeps its first address.
+    /// </summary>
+    /// <returns>The zxid of its znode's creation.</returns>
+    public static Task<long> Join(this ZooKeeperClient client, string group, string address) =>
+        ClaimZnode(client, $"{group}/{client.Self}", address);
+
+    /// <summary>
+    /// The lecture's election, and the paper's simple lock: one creates the znode, all others watch
+    /// it and try again when it is gone. The winner is a session, so its further calls return the
+    /// same epoch.
+    /// </summary>
+    /// <returns>The zxid of the znode's creation: no two winners have the same, and later ones have
+    /// greater ones, so it serves as an epoch.</returns>
+    public static Task<long> WinElection(this ZooKeeperClient client, string path) =>
+        ClaimZnode(client, path, client.Self.Name);
+
+    /// <summary>
+    /// Waits for a lock. Each client's sequential znode is its place in the queue, and it watches
+    /// the znode before its own (§2.4). Two calls on one client exclude each other, too.
+    /// </summary>
+    /// <param name="client">The client that wants the lock.</param>
+    /// <param name="root">The lock's znode, which must exist.</param>
+    /// <param name="rules">Whether it watches only the one before, and looks again when it is
+    /// woken.</param>
+    /// <param name="isMarked">
+    /// Whether the znode's name has a random marker, so that the client can find it if the reply is
+    /// lost.
+    /// </param>
+    /// <returns>The path to pass to <see cref="Leave"/>.</returns>
+    public static Task<string?> Lock(
+        this ZooKeeperClient client, string root, ZooKeeperRules? rules = null, bool isMarked = true) =>
+        rules is { WatchOnlyPredecessor: false }
+            ? LockWithHerd(client, $"{root}/lock")
+            : WaitInQueue(client, root, "lock", blocks: _ => true, rules, isMarked);
+
+    /// <summary>
+    /// Waits until no writer is ahead of this client. Readers do not wait for each other.
+    /// </summary>
+    public static Task<string?> ReadLock(this ZooKeeperClient client, string root) =>
+        WaitInQueue(client, root, "read", blocks: name => !name.Contains("read-", StringComparison.Ordinal));
+
+    /// <summary>Waits until no client is ahead of this one.</summary>
+    public static Task<string?> WriteLock(this ZooKeeperClient client, string root) =>
+        WaitInQueue(client, root, "write", blocks: _ => true);
+
+    /// <summary>
+    /// Waits in a queue until no blocking znode is ahead of this client's. The numbers are the
+    /// lines of §2.4's lock without the herd effect.
+    /// </summary>
+    private static async Task<string?> WaitInQueue(
+        ZooKeeperClient client,
+        string root,
+        string kind,
+        Func<string, bool> blocks,
+        ZooKeeperRules? rules = null,
+        bool isMarked = true)
+    {
+        // 1. n: create an ephemeral, sequential znode.
+        var marker = isMarked ? CreateMarker(client) : "";
+        var createReply =
+            await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
+        if (createReply.Error == ErrorCode.NoChildrenForEphemerals) return null;
+        var ownName = createReply.Path?[(root.Length + 1)..];
+
+        // Without a name, the create may still have succeeded, with only its reply lost. The
+        // client's new server must then catch up, so that the listing shows the znode.
+        if (ownName is null) await Retry(() => client.Sync());
+        while (true)
+        {
+            // 2. C: list the queue.
+            var listing = await Retry(() => client.GetChildren(root));
+            if (listing.Children is null) return null;
+            var queue = listing.Children.Where(name => SequenceOf(name) >= 0).OrderBy(SequenceOf).ToList();
+            if (isMarked) ownName ??= queue.Find(name => name.StartsWith(marker, StringComparison.Ordinal));
+            if (ownName is null) return await WaitInQueue(client, root, kind, blocks, rules, isMarked);
+            if (!queue.Contains(ownName)) return null;
+
+            // 3. and 4. If n is the lowest, it has the lock. Otherwise p is the one just before it.
+            var predecessor = queue.TakeWhile(name => name != ownName).LastOrDefault(blocks);
+            if (predecessor is null) return $"{root}/{ownName}";
+
+            // 5. If p still exists, wait for its watch.
+            var watch = new Watch();
+            var existsReply = await Retry(() => client.Exists($"{root}/{predecessor}", watch));
+            if (!existsReply.IsOk) continue;
+            if (!await WaitForChange(watch)) return null;
+
+            // 6. Go back to 2, unless that rule is off: p's client may only have given up.
+            if (rules is { LookAgainAfterEvent: false }) return $"{root}/{ownName}";
+        }
+    }
+
+    /// <summary>Gives a lock back, or leaves the line.</summary>
+    public static async Task Leave(this ZooKeeperClient client, string lockPath)
+    {
+        var zxidAtStart = client.LastZxidSeen;
+        while (true)
+        {
+            var deleteReply = await client.Delete(lockPath);
+            if (deleteReply.Error != ErrorCode.ConnectionLoss) return;
+
+            // The delete may have succeeded, and the next holder may have a znode of the same name.
+            // That holder may even be another script of this session.
+            if (!await client.OwnsLock(lockPath, createdUpTo: zxidAtStart)) return;
+        }
+    }
+
+    /// <summary>Whether this client's session owns a lock's znode.</summary>
+    /// <param name="createdUpTo">A znode that was created after this zxid does not count.</param>
+    internal static async Task<bool> OwnsLock(
+        this ZooKeeperClient client, string lockPath, long createdUpTo = long.MaxValue)
+    {
+        // Without the sync, a server may show a lock that has a new holder by now.
+        await Retry(() => client.Sync(lockPath));
+        var reply = await Retry(() => client.GetData(lockPath));
+        return reply.Stat is { } stat && stat.Owner == client.Session && stat.Czxid <= createdUpTo;
     }
 
     /// <summary>
@@ -345,6 +272,79 @@ public static class Recipes
             if (listing.Children is not { } names) return listing.Error == ErrorCode.NoNode;
             if (names.All(name => name == "ready")) await Retry(() => client.Delete($"{barrier}/ready"));
             else if (!await WaitForChange(watch)) return false;
+        }
+    }
+
+    /// <summary>Puts something at the end of a queue.</summary>
+    /// <returns>The reply. After a connection loss, the item may be in the queue or not.</returns>
+    public static Task<ZooKeeperReply> Enqueue(this ZooKeeperClient client, string queue, string item) =>
+        client.Create($"{queue}/item-", item, CreateFlags.Sequential);
+
+    /// <summary>
+    /// Takes the oldest item of a queue, and waits while the queue is empty. Takers hold a lock,
+    /// because after a lost reply, a client could not tell its own delete from another's. An item
+    /// is lost if the session ends just after its delete. An item that another client deletes is
+    /// skipped, unless the reply to the taker's own delete is lost.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The item's znode has children.</exception>
+    public static async Task<string?> Dequeue(this ZooKeeperClient client, string queue)
+    {
+        if (await WaitInQueue(client, queue, "taker", blocks: IsTaker) is not { } lockPath) return null;
+        while (true)
+        {
+            var watch = new Watch();
+            var listing = await Retry(() => client.GetChildren(queue, watch));
+            if (listing.Children is null) return null;
+            if (listing.Children.Where(name => !IsTaker(name)).MinBy(SequenceOf) is not { } oldest)
+            {
+                if (!await WaitForChange(watch)) return null;
+                continue;
+            }
+
+            // The lock stops only takers. Any other client may still delete or change the item.
+            var path = $"{queue}/{oldest}";
+            var item = await Retry(() => client.GetData(path));
+            var outcome = item.Stat is { } stat ? await DeleteWithRetry(client, path, stat.Version) : item.Error;
+            if (outcome is ErrorCode.NoNode or ErrorCode.BadVersion) continue;
+
+            await client.Leave(lockPath);
+            if (outcome == ErrorCode.NotEmpty)
+                throw new InvalidOperationException($"The item {path} has children: delete them before you take it.");
+            return outcome == ErrorCode.Ok ? item.Data : null;
+        }
+
+        static bool IsTaker(string name) => name.Contains("-taker-", StringComparison.Ordinal);
+    }
+
+    /// <summary>
+    /// Adds to a number. If the version shows that another client wrote in between, it reads again
+    /// and retries (lecture 9). Like any read, it may miss a znode that another client has just
+    /// created, unless you sync first.
+    /// </summary>
+    /// <param name="client">The client that adds.</param>
+    /// <param name="path">The znode.</param>
+    /// <param name="amount">The amount to add.</param>
+    /// <param name="isVersioned">
+    /// If false, another client's write in between is overwritten.
+    /// </param>
+    /// <returns>
+    /// The outcome, and the number of attempts. After a connection loss, the amount was added at most once.
+    /// </returns>
+    /// <exception cref="FormatException">The znode holds no whole number.</exception>
+    public static async Task<(ErrorCode Outcome, int Attempts)> Add(
+        this ZooKeeperClient client, string path, long amount = 1, bool isVersioned = true)
+    {
+        for (var attempts = 1; ; attempts++)
+        {
+            var readReply = await Retry(() => client.GetData(path));
+            if (readReply.Stat is null) return (readReply.Error, attempts);
+            if (!long.TryParse(readReply.Data, CultureInfo.InvariantCulture, out var number))
+                throw new FormatException($"{path} holds “{readReply.Data}”: set it to a whole number, such as 0.");
+
+            var sum = checked(number + amount);
+            var version = isVersioned ? readReply.Stat.Version : RequestProcessor.AnyVersion;
+            var writeReply = await client.SetData(path, sum.ToString(CultureInfo.InvariantCulture), version);
+            if (writeReply.Error != ErrorCode.BadVersion) return (writeReply.Error, attempts);
         }
     }
 

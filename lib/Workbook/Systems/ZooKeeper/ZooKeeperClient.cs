@@ -88,9 +88,9 @@ public sealed partial class ZooKeeperClient(
     // Requests (§2.2, §2.3)
 
     /// <summary>
-    /// Each call of the client API, such as <c>create</c> or <c>getData</c>, is a request of that
-    /// name. It is sent without waiting for earlier replies, as soon as the session has a server.
-    /// The server answers reads itself, and forwards writes to the leader: see
+    /// Sends one of §2.2's requests: create, delete, exists, getData, setData, getChildren or sync.
+    /// Their signatures are in <c>Scenarios/ZooKeeperClient.Calls.cs</c>. It doesn't wait for
+    /// earlier replies. The server answers reads itself, and forwards writes to the leader: see
     /// <see cref="ZooKeeperServer.OnRequest"/>.
     /// </summary>
     private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch)

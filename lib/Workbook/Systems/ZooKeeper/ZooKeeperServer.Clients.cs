@@ -86,8 +86,9 @@ public sealed partial class ZooKeeperServer
         if (transaction is CloseSessionTxn && Rules.RefuseClosedSessions) HangUp(connection.Id);
     }
 
-    private void AnswerSync(Connection connection, long xid) =>
-        AnswerClient(connection, new ZooKeeperReply(xid, LastApplied, ErrorCode.Ok));
+    /// <summary>A sync ends once this server has applied every write that came before it.</summary>
+    private void OnSynced(Connection connection, Synced synced) => RunWhenApplied(
+        synced.Zxid, () => AnswerClient(connection, new ZooKeeperReply(synced.Xid, LastApplied, ErrorCode.Ok)));
 
     private void AnswerClient(Connection connection, ZooKeeperReply reply)
     {
@@ -212,5 +213,12 @@ public sealed partial class ZooKeeperServer
         foreach (var (connection, notification) in _lateNotifications) connection.Send(notification);
         _lateNotifications.Clear();
         After(NotificationDelay, SendLateNotifications);
+    }
+
+    /// <summary>Tells the leader whose requests and heartbeats this server has heard.</summary>
+    private void ReportActiveSessions()
+    {
+        _leaderChannel!.Send(new ActiveSessions([.. _activeSessions]));
+        _activeSessions.Clear();
     }
 }

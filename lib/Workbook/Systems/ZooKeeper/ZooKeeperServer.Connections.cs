@@ -43,7 +43,7 @@ public sealed partial class ZooKeeperServer
                 OnRevalidated(connection, verdict.IsAlive);
                 break;
             case Synced synced when FindConnection(synced.Connection) is { } connection:
-                RunWhenApplied(synced.Zxid, () => AnswerSync(connection, synced.Xid));
+                OnSynced(connection, synced);
                 break;
             case Refused refused:
                 HangUp(refused.Connection);
@@ -94,16 +94,8 @@ public sealed partial class ZooKeeperServer
 
     private void OnTick()
     {
-        if (TryFollowLeader())
-        {
-            _leaderChannel!.Send(new ActiveSessions([.. _activeSessions]));
-            _activeSessions.Clear();
-        }
-        else if (Now - _leaderKnownAt > options.Raft.ElectionTimeoutMax)
-        {
-            HangUpAll();
-        }
-
+        if (TryFollowLeader()) ReportActiveSessions();
+        else if (Now - _leaderKnownAt > options.Raft.ElectionTimeoutMax) HangUpAll();
         ExpireSessions();
         After(options.Tick, OnTick);
     }

@@ -48,7 +48,7 @@ public sealed partial class ZooKeeperServer
         var tree = Rules.CheckAgainstPending ? _futureTree : Tree;
         var result = tree.Prepare(session, request);
         var entry = Rules.LogResults ? result : new RequestTxn(session, request.Xid, request);
-        var zxid = LogTransaction(result, entry);
+        var zxid = Broadcast(result, entry);
 
         // Raft refuses entries while it hands over its leadership. The client's later writes must
         // not overtake this one, so the leader forgets the connection, and refuses them all.
@@ -57,10 +57,10 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>
-    /// Logs the entry, and applies the result to the future tree. The two differ only without <see
-    /// cref="ZooKeeperRules.LogResults"/>. Returns the entry's zxid; null if Raft refuses it.
+    /// Figure 4's atomic broadcast. The entry and its result differ only without
+    /// <see cref="ZooKeeperRules.LogResults"/>. Returns the entry's zxid; null if Raft refuses it.
     /// </summary>
-    private long? LogTransaction(Transaction result, Transaction entry)
+    private long? Broadcast(Transaction result, Transaction entry)
     {
         var (zxid, _, isLeader) = Propose(entry);
         if (!isLeader) return null;
@@ -95,7 +95,7 @@ public sealed partial class ZooKeeperServer
         // The shift clears the sign bit.
         var password = (long)(Random.NextUInt64() >> 1);
         var transaction = new CreateSessionTxn(Session: 0, Xid: 0, connection, password, greeting.Timeout);
-        var zxid = LogTransaction(result: transaction, entry: transaction);
+        var zxid = Broadcast(result: transaction, entry: transaction);
 
         // The zxid becomes the session's number.
         if (zxid is { } session) _leaseBySession[session] = new Lease(Now + greeting.Timeout, connection);

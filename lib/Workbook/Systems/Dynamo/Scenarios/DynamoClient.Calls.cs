@@ -13,6 +13,7 @@ public sealed partial class DynamoClient
     }
 
     /// <summary>Reads a key. It asks one node after another, until one succeeds.</summary>
+    /// <seealso cref="ReadKey"/>
     public async Task<Siblings> Get(string key) => (await ReadObserved(key, isSingleTry: false))!;
 
     /// <summary>
@@ -21,13 +22,16 @@ public sealed partial class DynamoClient
     /// of the client's last put had made a version that the client had not read, this put does not
     /// replace that put: they become siblings, unless a get comes between them.
     /// </summary>
+    /// <seealso cref="WriteKey"/>
     public Task Put(string key, string value) =>
         WriteObserved(CheckText(key), value, SeenVersionsOf(key), NextPutName());
 
     /// <summary>Asks only its contact, once. Returns null if that fails.</summary>
+    /// <seealso cref="ReadKey"/>
     public Task<Siblings?> TryGet(string key) => ReadObserved(key, isSingleTry: true);
 
     /// <summary>Asks only its contact, once. A put that fails may still take effect.</summary>
+    /// <seealso cref="WriteKey"/>
     public Task<bool> TryPut(string key, string value) =>
         WriteObserved(CheckText(key), value, SeenVersionsOf(key), NextPutName(), isSingleTry: true);
 

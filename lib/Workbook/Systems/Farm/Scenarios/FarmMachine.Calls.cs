@@ -19,6 +19,7 @@ public sealed partial class FarmMachine
     /// </summary>
     /// <returns>Whether it committed. A conflict makes it abort.</returns>
     /// <exception cref="InvalidOperationException">The code did not await a call.</exception>
+    /// <seealso cref="RunTransaction"/>
     public async Task<bool> Run(Func<FarmTransaction, Task> code)
     {
         _runningCount++;
@@ -57,6 +58,7 @@ public sealed partial class FarmTransaction
     /// Reads an object. If the transaction has already read or written the object, it gets that
     /// same value again.
     /// </summary>
+    /// <seealso cref="ReadValue"/>
     public Task<long> Read(string key) => RunInTurn(key, async () =>
     {
         var value = await ReadValue(key);
@@ -65,6 +67,7 @@ public sealed partial class FarmTransaction
     });
 
     /// <summary>Buffers a new value for an object, which the commit will install.</summary>
+    /// <seealso cref="BufferWrite"/>
     public Task Write(string key, long value) => RunInTurn(key, async () =>
     {
         var isBlind = !ReadSet.ContainsKey(key);

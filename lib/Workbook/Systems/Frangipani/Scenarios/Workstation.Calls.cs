@@ -9,6 +9,7 @@ public sealed partial class Workstation
     /// <summary>Deletes a file.</summary>
     /// <returns>False if there is no such file.</returns>
     /// <inheritdoc cref="List"/>
+    /// <seealso cref="RemoveFile"/>
     public Task<bool> Remove(int directory, string name)
     {
         AnnounceChange(directory, name);
@@ -18,6 +19,7 @@ public sealed partial class Workstation
     /// <summary>Moves a file to another directory.</summary>
     /// <returns>False if there is no such file.</returns>
     /// <inheritdoc cref="List"/>
+    /// <seealso cref="MoveFile"/>
     public Task<bool> Move(int from, int to, string name)
     {
         AnnounceChange(from, name);
@@ -28,6 +30,7 @@ public sealed partial class Workstation
     /// <summary>Writes an existing file.</summary>
     /// <returns>False if there is no such file.</returns>
     /// <inheritdoc cref="List"/>
+    /// <seealso cref="WriteFile"/>
     public Task<bool> Write(int directory, string name, string text)
     {
         AnnounceChange(directory, name);

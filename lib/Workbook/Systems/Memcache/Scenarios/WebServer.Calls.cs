@@ -22,6 +22,7 @@ public sealed partial class WebServer
     }
 
     /// <summary>Reads a key.</summary>
+    /// <seealso cref="FetchRow"/>
     public async Task<string> Read(string key) =>
         (await ServeUser(new ReadCall(CheckText(key)), () => FetchRow(key))).Value;
 
@@ -29,6 +30,7 @@ public sealed partial class WebServer
     /// Writes a key. It changes the database first, then deletes the cached value, and only then
     /// returns (§2).
     /// </summary>
+    /// <seealso cref="WriteRow"/>
     public async Task Write(string key, string value) =>
         await ServeUser(new WriteCall(CheckText(key), CheckText(value)), () => WriteRow(key, value));
 

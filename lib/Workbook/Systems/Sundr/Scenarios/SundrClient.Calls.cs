@@ -27,10 +27,12 @@ public abstract partial class SundrClient
     /// lie.
     /// </summary>
     /// <param name="path">The file: <c>A/login.c</c>.</param>
+    /// <seealso cref="RunOperation"/>
     public Task<string?> Read(string path) => EnqueueOperation(path, text: null);
 
     /// <summary>Writes a file that belongs to the user, or to one of the user's groups.</summary>
     /// <exception cref="ArgumentException">The file belongs to somebody else.</exception>
+    /// <seealso cref="RunOperation"/>
     public Task Write(string path, string text) => EnqueueOperation(path, CheckText(text));
 
     /// <summary>
