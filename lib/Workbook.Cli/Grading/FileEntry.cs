@@ -24,7 +24,8 @@ internal sealed record SubmittedFile(string Name, [property: JsonConverter(typeo
 
 /// <summary>
 /// Writes a text as Base64. JSON's own escapes could make it six times as long, and fill the
-/// memory.
+/// memory. The JSON writer would also borrow a pooled array for them, which
+/// <see cref="ReportLines"/> must avoid.
 /// </summary>
 internal sealed class Base64TextConverter : JsonConverter<string>
 {

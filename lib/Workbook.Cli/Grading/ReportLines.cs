@@ -1,7 +1,5 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace Workbook.Cli.Grading;
 
@@ -51,18 +49,5 @@ internal static class ReportLines
         {
             throw new InvalidDataException();
         }
-    }
-
-    /// <summary>
-    /// Writes strings as Base64, because the JSON writer would borrow a pooled array to escape
-    /// them.
-    /// </summary>
-    private sealed class Base64TextConverter : JsonConverter<string>
-    {
-        public override string Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) =>
-            Encoding.UTF8.GetString(json.GetBytesFromBase64());
-
-        public override void Write(Utf8JsonWriter json, string text, JsonSerializerOptions options) =>
-            json.WriteBase64StringValue(Encoding.UTF8.GetBytes(text));
     }
 }
