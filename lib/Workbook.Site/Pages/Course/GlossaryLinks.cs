@@ -39,7 +39,7 @@ internal sealed class GlossaryLinks(GlossaryWords? words)
     private void ScanParagraph(ParagraphBlock paragraph, bool createsLinks)
     {
         var literals = paragraph.Inline!.Descendants().OfType<LiteralInline>()
-            .Where(literal => !IsInLink(literal))
+            .Where(literal => !literal.ContainsParentOfType<LinkInline>())
             .ToList();
         foreach (var literal in literals) ScanLiteral(literal, createsLinks);
     }
@@ -71,16 +71,6 @@ internal sealed class GlossaryLinks(GlossaryWords? words)
             lastInline.InsertAfter(inline);
             lastInline = inline;
         }
-    }
-
-    private static bool IsInLink(Inline inline)
-    {
-        for (var ancestor = inline.Parent; ancestor is not null; ancestor = ancestor.Parent)
-        {
-            if (ancestor is LinkInline) return true;
-        }
-
-        return false;
     }
 
     /// <summary>A paragraph all in italics names a paper: its title is not prose.</summary>

@@ -50,19 +50,10 @@ internal sealed class LinkedCode(CodeHighlighter highlighter) : HtmlObjectRender
     protected override void Write(HtmlRenderer renderer, CodeInline code)
     {
         var html = WebUtility.HtmlEncode(code.Content);
-        if (!IsInLink(code) && highlighter.FindSymbol(code.Content) is { Href: { } href } mark)
+        var isInLink = code.ContainsParentOfType<LinkInline>();
+        if (!isInLink && highlighter.FindSymbol(code.Content) is { Href: { } href } mark)
             html = $"<a href=\"{WebUtility.HtmlEncode(href)}\" data-s=\"{mark.Index}\">{html}</a>";
         renderer.Write(renderer.EnableHtmlForInline ? $"<code>{html}</code>" : WebUtility.HtmlEncode(code.Content));
-    }
-
-    private static bool IsInLink(CodeInline code)
-    {
-        for (var ancestor = code.Parent; ancestor is not null; ancestor = ancestor.Parent)
-        {
-            if (ancestor is LinkInline) return true;
-        }
-
-        return false;
     }
 }
 
