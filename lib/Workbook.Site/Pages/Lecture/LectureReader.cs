@@ -66,27 +66,22 @@ public static partial class LectureReader
     public static LecturePage CreateErrorPage(LectureCard card, string failure) =>
         new(card, Blocks: [], Contents: [], Elapsed: null, failure);
 
-    /// <summary>The page of a notebook.</summary>
+    /// <summary>
+    /// The page of a notebook, with links to the sources of the library that it uses and to the
+    /// glossary.
+    /// </summary>
     /// <param name="card">Its card.</param>
     /// <param name="notebook">The notebook.</param>
     /// <param name="run">The result of its run.</param>
     /// <param name="lectures">The names of all notebooks of the site, so that links between them
     /// lead to pages.</param>
-    public static LecturePage CreatePage(
-        LectureCard card, Notebook notebook, NotebookRun run, IEnumerable<string> lectures) =>
-        CreatePage(card, notebook, run, lectures, sources: null, words: null);
-
-    /// <summary>
-    /// The page of a notebook, with links to the sources of the library that it uses and to the
-    /// glossary.
-    /// </summary>
     internal static LecturePage CreatePage(
         LectureCard card,
         Notebook notebook,
         NotebookRun run,
         IEnumerable<string> lectures,
-        SourceLinks? sources,
-        GlossaryWords? words,
+        SourceLinks? sources = null,
+        GlossaryWords? words = null,
         Course? course = null,
         PageSetting? setting = null)
     {
