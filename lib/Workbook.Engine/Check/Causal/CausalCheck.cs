@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Workbook.Draw;
 
 namespace Workbook.Check;
@@ -113,12 +114,8 @@ internal sealed class CausalCheck
         foreach (var (key, value) in _steps[put].Values)
         {
             _putByValue[(key, value!)] = put;
-            if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var putIndexes))
-            {
-                putIndexes = [];
-                _putIndexesByKeyAndSession[(key, session)] = putIndexes;
-            }
-
+            var putIndexes =
+                CollectionsMarshal.GetValueRefOrAddDefault(_putIndexesByKeyAndSession, (key, session), out _) ??= [];
             putIndexes.Add(_indexInSession[put]);
         }
     }

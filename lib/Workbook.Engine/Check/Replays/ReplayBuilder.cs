@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Workbook.Draw;
 using Workbook.Sim;
 
@@ -183,12 +184,7 @@ internal sealed class ReplayBuilder
     private IEnumerable<ReplayChange> CollectChanges(Node node)
     {
         if (node.Process is not { } process) yield break;
-        if (!_lastViewsByNode.TryGetValue(node.Id, out var lastViews))
-        {
-            lastViews = [];
-            _lastViewsByNode[node.Id] = lastViews;
-        }
-
+        var lastViews = CollectionsMarshal.GetValueRefOrAddDefault(_lastViewsByNode, node.Id, out _) ??= [];
         var removedFields = lastViews.Keys.ToHashSet();
         foreach (var (field, view) in _describeFields(process))
         {

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Workbook.Check;
 
 /// <summary>
@@ -103,12 +105,7 @@ internal sealed partial class SerialOrderSearch
         UndoFrom(order.Second.SnapshotNode);
         foreach (var edge in order.Edges)
         {
-            if (!_assumedWaitsByNode.TryGetValue(edge.To, out var waits))
-            {
-                waits = [];
-                _assumedWaitsByNode.Add(edge.To, waits);
-            }
-
+            var waits = CollectionsMarshal.GetValueRefOrAddDefault(_assumedWaitsByNode, edge.To, out _) ??= [];
             waits.Add(new(edge.From, choice));
             if (choice.Guesses.Count == 0) _forcedEdges.Add(edge);
         }

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Workbook.Check;
 
 /// <summary>
@@ -164,12 +166,7 @@ internal sealed partial class SerialOrderSearch
         _schedule.Add(node);
         foreach (var hold in _holdsByHead[node])
         {
-            if (!_holdsByLock.TryGetValue(hold.Lock, out var holds))
-            {
-                holds = [];
-                _holdsByLock.Add(hold.Lock, holds);
-            }
-
+            var holds = CollectionsMarshal.GetValueRefOrAddDefault(_holdsByLock, hold.Lock, out _) ??= [];
             holds.Push(hold);
         }
     }
