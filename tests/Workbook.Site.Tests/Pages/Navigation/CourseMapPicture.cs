@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
+using Workbook.Site.Pages;
 
-namespace Workbook.Site.Pages;
+namespace Workbook.Site.Tests.Pages;
 
 /// <summary>The map as a standalone picture, for the README of the notebooks.</summary>
-public static class CourseMapPicture
+internal static class CourseMapPicture
 {
     private const int PartWidth = 190;
     private const int RowHeight = 38;
