@@ -14,9 +14,9 @@ public abstract record Message
 }
 
 /// <summary>
-/// Marks a message as a request, and names its reply:
-/// <c>record Prepare(string Name) : Message, IRequest&lt;Vote&gt;</c>. <c>Call(server, prepare)</c>
-/// then needs no type argument.
+/// Marks a message as a request, and names its reply. With
+/// <c>record Prepare(string Name) : Message, IRequest&lt;Vote&gt;</c>, <c>Call(server, prepare)</c>
+/// needs no type argument.
 /// </summary>
 /// <typeparam name="TReply">The type of the reply.</typeparam>
 public interface IRequest<TReply> where TReply : Message;

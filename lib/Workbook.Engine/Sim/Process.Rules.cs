@@ -35,6 +35,13 @@ public abstract partial class Process
     }
 
     /// <inheritdoc cref="Obeys(bool, ref NoteText)"/>
+    protected bool Obeys(bool rule, string orNote)
+    {
+        if (!rule) Note(orNote);
+        return rule;
+    }
+
+    /// <inheritdoc cref="Obeys(bool, ref NoteText)"/>
     protected bool Obeys(bool rule, TraceEvent orNote)
     {
         if (!rule) Note(orNote);

@@ -14,9 +14,6 @@ public sealed class GlobalStateTests
     private static readonly Derived Inherited = new();
     private static readonly Numbers Subclassed = [];
     private static readonly int[] Rare = [0];
-    private static readonly Dictionary<NodeId, (double, ImmutableArray<int>)> Table = new() { ["a"] = (0.5, [1]) };
-    private static readonly Lazy<string> Cached = new(() => "text");
-    private static readonly Derived Cyclic = new();
 
     private static bool IsSet { get; set; }
 
@@ -48,9 +45,9 @@ public sealed class GlobalStateTests
     [Fact]
     public void Unchanged_tables_caches_and_cycles_pass()
     {
-        Cyclic.Next = Cyclic;
+        Unchanged.Cyclic.Next = Unchanged.Cyclic;
 
-        ExploreHandler(_ => Assert.NotEmpty($"{Table.Keys.First()} {Cached.Value} {Cyclic.Next.Count}")).AssertYes();
+        ExploreHandler(Unchanged.Read).AssertYes();
     }
 
     [Theory, Slow]
@@ -141,6 +138,17 @@ public sealed class GlobalStateTests
         protected override void Start() => StartLayers(layer);
 
         protected override Process LayerFor(Message message) => layer;
+    }
+
+    /// <summary>A check watches every field that a used class initializes.</summary>
+    private static class Unchanged
+    {
+        public static readonly Derived Cyclic = new();
+        private static readonly Dictionary<NodeId, (double, ImmutableArray<int>)> Table = new() { ["a"] = (0.5, [1]) };
+        private static readonly Lazy<string> Cached = new(() => "text");
+
+        public static void Read(Simulation _) =>
+            Assert.NotEmpty($"{Table.Keys.First()} {Cached.Value} {Cyclic.Next!.Count}");
     }
 
     private record Counter

@@ -24,7 +24,7 @@ public sealed class RuleAndRequestTests
         var run = Play(isRuleOn, server => steps = server.TakeSteps());
 
         var notes = run.Trace.Records.Count(record => record.Kind == TraceKind.Note);
-        Assert.Equal(isRuleOn ? (2, 0) : (0, 2), (steps, notes));
+        Assert.Equal(isRuleOn ? (3, 0) : (0, 3), (steps, notes));
     }
 
     [Fact]
@@ -59,9 +59,12 @@ public sealed class RuleAndRequestTests
 
         public void BreakInvariant() => AssertInvariant(false);
 
-        public int TakeSteps() =>
-            new[] { Obeys(isRuleOn, orNote: $"{Self} skips a step"), Obeys(isRuleOn, orNote: new Skipped()) }
-                .Count(isTaken => isTaken);
+        public int TakeSteps() => new[]
+        {
+            Obeys(isRuleOn, orNote: "skips a step"),
+            Obeys(isRuleOn, orNote: $"{Self} skips a step"),
+            Obeys(isRuleOn, orNote: new Skipped()),
+        }.Count(isTaken => isTaken);
 
         public void AskInEveryWay(List<int> answers) => Spawn(async () =>
         {

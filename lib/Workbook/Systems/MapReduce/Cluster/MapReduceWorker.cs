@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
@@ -84,17 +85,22 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
         }
     }
 
+    /// <inheritdoc cref="CallCoordinator{TReply}(Message)"/>
+    [OverloadResolutionPriority(-1)]
+    protected Task<TReply?> CallCoordinator<TReply>(IRequest<TReply> request) where TReply : Message =>
+        CallCoordinator<TReply>((Message)request);
+
     /// <summary>
     /// Repeats a request until the coordinator answers. Returns null if the worker has left
     /// meanwhile. All attempts share an <see cref="AttemptGroup"/>, so a late answer counts, too.
     /// </summary>
-    protected async Task<TReply?> CallCoordinator<TReply>(IRequest<TReply> request)
+    protected async Task<TReply?> CallCoordinator<TReply>(Message request)
         where TReply : Message
     {
         var attempts = new AttemptGroup(answer => answer is TReply);
         while (!HasLeft)
         {
-            var reply = await Call(coordinator, request, RpcTimeout, attempts);
+            var reply = await Call<TReply>(coordinator, request, RpcTimeout, attempts);
             if (reply is not null)
             {
                 _coordinatorHeardAt = Now;
