@@ -158,4 +158,12 @@ public sealed partial class CopsClient : ScriptedProcess<CopsClient>
 
         foreach (var dependency in _nearest.ToList()) await CallServer(dependency.Key, new DepCheck(dependency));
     }
+
+    // For checks and pictures.
+
+    /// <summary>The number of keys that its get transactions have read a second time.</summary>
+    internal int SecondRounds { get; private set; }
+
+    /// <summary>The number of times that its get transactions have started over.</summary>
+    internal int TransactionRestarts { get; private set; }
 }

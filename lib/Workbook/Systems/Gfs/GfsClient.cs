@@ -286,4 +286,22 @@ public sealed partial class GfsClient(NodeId master, GfsRules rules, GfsOptions 
 
     private (int ChunkIndex, int OffsetInChunk) SplitOffset(long offsetInFile) =>
         ((int)(offsetInFile / options.ChunkSize), (int)(offsetInFile % options.ChunkSize));
+
+    // For checks and pictures.
+
+    /// <summary>The number of duplicate records that this client has found.</summary>
+    public int DuplicatesFound { get; private set; }
+
+    private void RecordOutcome(string operation, Message reply)
+    {
+        if (reply is not Refused refusal)
+        {
+            RecordAnswer();
+            return;
+        }
+
+        var reason = refusal.Why.TrimEnd('.');
+        if (IsFinalReply(reply)) RecordFailure(FailureKind.Refused, $"can't do its {operation}. {reason}");
+        else RecordFailure(FailureKind.GaveUp, $"has given up its {operation}. {reason}");
+    }
 }

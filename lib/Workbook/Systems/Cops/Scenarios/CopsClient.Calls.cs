@@ -15,12 +15,6 @@ public sealed partial class CopsClient
     /// <summary>Whether one of its operations is still running.</summary>
     public bool IsBusy => !_lastOperation.IsCompleted;
 
-    /// <summary>The number of keys that its get transactions have read a second time.</summary>
-    internal int SecondRounds { get; private set; }
-
-    /// <summary>The number of times that its get transactions have started over.</summary>
-    internal int TransactionRestarts { get; private set; }
-
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
     public string NewValue()
     {

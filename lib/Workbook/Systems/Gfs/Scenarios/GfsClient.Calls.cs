@@ -27,9 +27,6 @@ public sealed partial class GfsClient
     private readonly HashSet<string> _readFiles = [];
     private int _recordCount;
 
-    /// <summary>The number of duplicate records that this client has found.</summary>
-    public int DuplicatesFound { get; private set; }
-
     /// <summary>
     /// Appends a record, at least once: <see cref="Written"/> with its place in the file.
     /// </summary>
@@ -133,19 +130,6 @@ public sealed partial class GfsClient
         var reply = await operation;
         RecordOutcome(name, reply);
         return reply;
-    }
-
-    private void RecordOutcome(string operation, Message reply)
-    {
-        if (reply is not Refused refusal)
-        {
-            RecordAnswer();
-            return;
-        }
-
-        var reason = refusal.Why.TrimEnd('.');
-        if (IsFinalReply(reply)) RecordFailure(FailureKind.Refused, $"can't do its {operation}. {reason}");
-        else RecordFailure(FailureKind.GaveUp, $"has given up its {operation}. {reason}");
     }
 
     private void CheckRange(long offset, int length)
