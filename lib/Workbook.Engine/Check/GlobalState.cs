@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -22,7 +23,7 @@ internal sealed class GlobalState
     /// The fields that earlier explorations have changed, by their cell or class. A second
     /// exploration may write the same values again, and its snapshots would then show no change.
     /// </summary>
-    private static readonly ConditionalWeakTable<object, FieldInfo> ChangedFieldByOwner = [];
+    private static readonly ConditionalWeakTable<object, ConcurrentBag<FieldInfo>> ChangedFieldsByOwner = [];
 
     /// <summary>Parallel runs add the classes that they boot.</summary>
     private readonly Lock _lock = new();
@@ -103,8 +104,7 @@ internal sealed class GlobalState
     private void WatchField(FieldInfo field, object? owner)
     {
         _watchedFields.Add(new(field, owner, TakeSnapshot(field, owner)));
-        ChangedFieldByOwner.TryGetValue(owner ?? field.DeclaringType!, out var fieldChangedEarlier);
-        if (fieldChangedEarlier == field) _fieldChangedEarlier ??= field;
+        if (GetChangedFields(field, owner).Contains(field)) _fieldChangedEarlier ??= field;
     }
 
     private FieldInfo? FindChangedField()
@@ -112,12 +112,15 @@ internal sealed class GlobalState
         foreach (var (field, owner, snapshot) in _watchedFields)
         {
             if (snapshot.SequenceEqual(TakeSnapshot(field, owner))) continue;
-            ChangedFieldByOwner.AddOrUpdate(owner ?? field.DeclaringType!, field);
+            GetChangedFields(field, owner).Add(field);
             return field;
         }
 
         return null;
     }
+
+    private static ConcurrentBag<FieldInfo> GetChangedFields(FieldInfo field, object? owner) =>
+        ChangedFieldsByOwner.GetOrCreateValue(owner ?? field.DeclaringType!);
 
     private static bool IsGlobal(FieldInfo field)
     {

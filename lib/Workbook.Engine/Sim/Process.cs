@@ -202,8 +202,13 @@ public abstract partial class Process
             throw new InvalidOperationException(
                 $"This {GetType().Name} has run before. Each boot needs a new one: () => new {GetType().Name}(…).");
         _host = host;
-        if (host is SimulatedHost simulated && HasUserClass) simulated.AddUserClass(GetType());
-        if (host is SimulatedHost edited && CodePlace.IsMutant(GetType().Assembly)) edited.RunsEditedCode = true;
+        if (host is SimulatedHost simulated)
+        {
+            if (HasUserClass) simulated.AddUserClass(GetType());
+            var isEdited = CodePlace.IsMutant(GetType().Assembly);
+            simulated.CopiesMessages |= isEdited || simulated.Simulation.Schedule.CopiesMessages;
+        }
+
         Start();
     }
 

@@ -68,6 +68,12 @@ public sealed record Schedule
     /// </summary>
     public bool IsHarsh { get; init; }
 
+    /// <summary>
+    /// Whether the library's own processes send copies, as an edited system does. A liar tells a
+    /// copy from its original, so only then can a run be compared with that of an edited system.
+    /// </summary>
+    internal bool CopiesMessages { get; init; }
+
     internal PriorityRule? Priority { get; init; }
 
     internal ChoiceRule? Choice { get; init; }

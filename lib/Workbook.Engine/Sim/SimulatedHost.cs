@@ -36,8 +36,8 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// <summary>Whether the process, or one of its layers, is not the library's own.</summary>
     public bool RunsUserCode => Process?.HasUserCode ?? true;
 
-    /// <summary>Whether the process, or one of its layers, belongs to an edited system.</summary>
-    public bool RunsEditedCode { get; set; }
+    /// <summary>Whether it sends copies even of the library's messages, as an edited system must.</summary>
+    public bool CopiesMessages { get; set; }
 
     public NodeId Self => node.Id;
 
@@ -267,7 +267,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         var link = node.Links[to];
 
         // The library's processes never change a message of their own, so they need no copy.
-        var needsCopy = _hasUserClass || RunsEditedCode || !MessageLayout.Of(message).IsLibraryType;
+        var needsCopy = _hasUserClass || CopiesMessages || !MessageLayout.Of(message).IsLibraryType;
         if (needsCopy) message = MessageCopier.Copy(message);
         Simulation.Network.Send(new Delivery(link, message, kind, call) { IsAnswer = isAnswer });
     }

@@ -128,13 +128,15 @@ public sealed partial class Trial : IAsyncDisposable
     {
         for (var index = 0; index < count; index++)
         {
-            var number = Interlocked.Increment(ref _clientCount);
-            var client = new TrialClient($"c{number}", this, _shutdown.Token);
+            var client = CreateClient();
             FailOnError(Task.Run(() => script(client)));
         }
 
         return this;
     }
+
+    /// <summary>Adds one more client, and waits until its script has ended.</summary>
+    public Task Client(Func<TrialClient, Task> script) => script(CreateClient());
 
     /// <summary>An HTTP client that is not recorded, for example to wait for a node.</summary>
     /// <exception cref="ArgumentException">The trial has no such node.</exception>
@@ -200,6 +202,8 @@ public sealed partial class Trial : IAsyncDisposable
 
     /// <summary>Makes the current wait throw, and all later ones.</summary>
     internal void Fail(Exception error) => _failure.TrySetException(error);
+
+    private TrialClient CreateClient() => new($"c{Interlocked.Increment(ref _clientCount)}", this, _shutdown.Token);
 
     /// <summary>
     /// A crash or a pause is recorded as idle, which means without effect, if nobody had talked to

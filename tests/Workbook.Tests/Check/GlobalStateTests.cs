@@ -13,7 +13,6 @@ public sealed class GlobalStateTests
     private static readonly HashSet<int> Undone = [];
     private static readonly Derived Inherited = new();
     private static readonly Numbers Subclassed = [];
-    private static readonly int[] Rare = [0];
 
     private static bool IsSet { get; set; }
 
@@ -22,6 +21,14 @@ public sealed class GlobalStateTests
     {
         AssertNamed(nameof(IsSet), _ => IsSet = true);
         AssertNamed(nameof(IsSet), _ => IsSet = true);
+    }
+
+    [Fact]
+    public void A_changed_field_is_remembered_after_a_change_of_its_neighbor()
+    {
+        AssertNamed(nameof(Flags.First), _ => Flags.First = true);
+        AssertNamed(nameof(Flags.Second), _ => Flags.Second = true);
+        AssertNamed(nameof(Flags.First), _ => Flags.First = true);
     }
 
     [Fact]
@@ -37,9 +44,9 @@ public sealed class GlobalStateTests
         AssertNamed(nameof(Undone), _ => Undone.SymmetricExceptWith([1]));
 
     [Fact]
-    public void A_change_in_one_late_seed_is_found() => AssertNamed(nameof(Rare), run =>
+    public void A_change_in_one_late_seed_is_found() => AssertNamed(nameof(Late.Rare), run =>
     {
-        if (run.Seed == 7) Rare[0]++;
+        if (run.Seed == 7) Late.Rare[0]++;
     });
 
     [Fact]
@@ -149,6 +156,19 @@ public sealed class GlobalStateTests
 
         public static void Read(Simulation _) =>
             Assert.NotEmpty($"{Table.Keys.First()} {Cached.Value} {Cyclic.Next!.Count}");
+    }
+
+    /// <summary>Beside the fields that other tests change, this one would get no runs.</summary>
+    private static class Late
+    {
+        public static readonly int[] Rare = [0];
+    }
+
+    private static class Flags
+    {
+        public static bool First { get; set; }
+
+        public static bool Second { get; set; }
     }
 
     private record Counter

@@ -40,7 +40,7 @@ public sealed class EvidenceTests
     public async Task A_recorded_call_does_not_swallow_a_wrong_name()
     {
         await using var trial = TinyServer.NewTrial();
-        await trial.Client(client => client.Write("x", _ => client.Http("primary").GetAsync("get")));
+        await trial.PatientClient(client => client.Write("x", _ => client.Http("primary").GetAsync("get")));
 
         Assert.Throws<ArgumentException>(() => trial.JudgeLinearizable());
     }
@@ -68,7 +68,7 @@ public sealed class EvidenceTests
         await using var trial = TinyServer.NewTrial();
         await trial.Start("s", isDurable: true);
         trial.Add("other", node => $"sleep 900 # {node.Port()}");
-        await trial.Client(client => client.Write("x", value => client.Http("s").GetAsync($"put/{value}")));
+        await trial.PatientClient(client => client.Write("x", value => client.Http("s").GetAsync($"put/{value}")));
         if (fault == "slow client") trial.SlowOneWay("s", "c2", 1.Milliseconds());
         if (fault == "crash") await trial.Crash("s").Restart("s").Answers("s");
         if (fault == "cut") trial.CutOneWay("s", "other");
@@ -77,7 +77,7 @@ public sealed class EvidenceTests
         if (fault == "pause") trial.Pause("other");
         if (fault == "crash other") trial.Crash("other");
         if (fault == "plan") trial.Plan(new CrashFault(1.Hours(), "s"));
-        await trial.Client(client => client.Read("x", async () => await client.Http("s").GetStringAsync("get")));
+        await trial.PatientClient(client => client.Read("x", async () => await client.Http("s").GetStringAsync("get")));
 
         var verdict = trial.JudgeLinearizable();
 

@@ -13,7 +13,7 @@ public sealed class FalseVerdictTests
     {
         await using var trial = TinyServer.NewTrial();
         await trial.Start("s");
-        await trial.Client(async client =>
+        await trial.PatientClient(async client =>
         {
             await client.Write("x", value => client.Http("s").PutAsync($"put/{value}", null));
             await client.Read("x", async () => await client.Http("s").GetStringAsync("missing"));
@@ -27,7 +27,7 @@ public sealed class FalseVerdictTests
     {
         await using var trial = TinyServer.NewTrial();
         await trial.Start("s");
-        await trial.Client(async client =>
+        await trial.PatientClient(async client =>
         {
             var http = client.Http("s");
             await client.Write("x", async _ => await http.PutAsync("fail", null));
@@ -42,7 +42,7 @@ public sealed class FalseVerdictTests
     {
         await using var trial = TinyServer.NewTrial();
         await trial.Start("s");
-        await trial.Client(client => client.Write("x", _ => client.Http("s").PostAsync("drop", null)));
+        await trial.PatientClient(client => client.Write("x", _ => client.Http("s").PostAsync("drop", null)));
 
         Assert.Equal("1", await trial.Http("s").GetStringAsync("get"));
     }
@@ -51,7 +51,7 @@ public sealed class FalseVerdictTests
     public async Task A_transaction_that_goes_on_after_its_client_gave_up_is_still_recorded()
     {
         await using var trial = new Trial();
-        await trial.Client(async client =>
+        await trial.PatientClient(async client =>
         {
             TrialTransaction? slow = null;
             client.Timeout = 1.Milliseconds();

@@ -50,16 +50,10 @@ internal static class TinyServer
     public static Task Answers(this Trial trial, string name) =>
         trial.RunUntil(async () => await trial.Http(name).GetStringAsync("get") != "", Timeout);
 
-    /// <summary>Runs one more client to its end.</summary>
-    public static async Task Client(this Trial trial, Func<TrialClient, Task> script)
+    /// <summary>Runs one more client, which waits long enough for a busy machine.</summary>
+    public static Task PatientClient(this Trial trial, Func<TrialClient, Task> script) => trial.Client(client =>
     {
-        var done = new TaskCompletionSource<Task>();
-        trial.Clients(1, client =>
-        {
-            client.Timeout = Timeout;
-            done.SetResult(script(client));
-            return Task.CompletedTask;
-        });
-        await await done.Task;
-    }
+        client.Timeout = Timeout;
+        return script(client);
+    });
 }

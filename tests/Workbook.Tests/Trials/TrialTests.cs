@@ -17,9 +17,9 @@ public sealed class TrialTests
     {
         await using var trial = TinyServer.NewTrial();
         await trial.Start("s", isDurable);
-        await trial.Client(client => client.Write("x", value => client.Http("s").GetAsync($"put/{value}")));
+        await trial.PatientClient(client => client.Write("x", value => client.Http("s").GetAsync($"put/{value}")));
         await trial.Crash("s").Restart("s").Answers("s");
-        await trial.Client(client => client.Read("x", async () => await client.Http("s").GetStringAsync("get")));
+        await trial.PatientClient(client => client.Read("x", async () => await client.Http("s").GetStringAsync("get")));
 
         var verdict = trial.JudgeLinearizable(Model.Register.StartingAt("0"));
 
@@ -112,7 +112,7 @@ public sealed class TrialTests
         await using var trial = TinyServer.NewTrial();
         await trial.Start("s");
         trial.SlowOneWay("s", "c1", 200.Milliseconds());
-        await trial.Client(client => client.Read("x", async () => await client.Http("s").GetStringAsync("get")));
+        await trial.PatientClient(client => client.Read("x", async () => await client.Http("s").GetStringAsync("get")));
 
         var read = Assert.Single(trial.History.Operations);
         Assert.Equal("0", read.Result);
@@ -140,7 +140,7 @@ public sealed class TrialTests
     {
         await using var trial = TinyServer.NewTrial();
         await trial.Start("s");
-        await trial.Client(client => client.Write("x", _ => client.Http("s").GetAsync("fail")));
+        await trial.PatientClient(client => client.Write("x", _ => client.Http("s").GetAsync("fail")));
 
         Assert.Equal(Outcome.Unknown, Assert.Single(trial.History.Operations).Outcome);
         Assert.Contains("500", trial.JudgeLinearizable().Reason);
@@ -176,7 +176,7 @@ public sealed class TrialTests
     {
         await using var trial = new Trial();
         var counter = 0;
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => trial.Client(async client =>
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => trial.PatientClient(async client =>
         {
             for (var call = 0; call < 50; call++)
                 await client.Call("increment", "n", null, Increment);
