@@ -57,8 +57,14 @@ internal static class TypeArguments
     private static ITypeSymbol? FindItemType(ITypeSymbol? type, int depth)
     {
         if (type is null || type.SpecialType == SpecialType.System_String || depth == 2) return type;
-        var sequence = type.AllInterfaces.Prepend(type as INamedTypeSymbol).FirstOrDefault(candidate =>
+        return FindItemType(type) is { } item ? FindItemType(item, depth + 1) : type;
+    }
+
+    /// <summary>The type of a sequence's items; null if it is no sequence.</summary>
+    internal static ITypeSymbol? FindItemType(ITypeSymbol? type)
+    {
+        var sequence = type?.AllInterfaces.Prepend(type as INamedTypeSymbol).FirstOrDefault(candidate =>
             candidate?.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T);
-        return sequence is null ? type : FindItemType(sequence.TypeArguments[0], depth + 1);
+        return sequence?.TypeArguments[0];
     }
 }

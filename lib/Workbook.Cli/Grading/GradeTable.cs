@@ -1,3 +1,5 @@
+using Workbook.Data;
+
 namespace Workbook.Cli.Grading;
 
 /// <summary>Writes <c>grades.csv</c>, which has all results.</summary>

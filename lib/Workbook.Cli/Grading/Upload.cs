@@ -1,3 +1,5 @@
+using Workbook.Data;
+
 namespace Workbook.Cli.Grading;
 
 /// <summary>The points for a course system. They never go to an id that is only guessed.</summary>

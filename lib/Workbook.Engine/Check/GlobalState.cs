@@ -168,7 +168,7 @@ internal sealed class GlobalState
         if (part is null or string or Enum) return part;
         var type = part.GetType();
         if (!type.IsValueType) return RuntimeHelpers.GetHashCode(part);
-        return IsUserType(type) || type.IsGenericType ? type : part;
+        return IsUserType(type) || type.IsGenericType || type.DeclaringType == typeof(Random) ? type : part;
     }
 
     /// <summary>
@@ -180,6 +180,7 @@ internal sealed class GlobalState
         if (value is null or string or Enum or Delegate) return [];
         if (value is StringBuilder text) return [text.ToString()];
         if (value is HistoryRecorder calls) return [calls.Count];
+        if (value is Simulation run) return [run.Events, run.Now];
         if (value is Array array) return array.Cast<object?>();
         var type = value.GetType();
         if (CompiledCode.IsGenerated(type) || CompiledCode.IsCell(type)) return [];
@@ -190,10 +191,14 @@ internal sealed class GlobalState
     private static IEnumerable<object?> ListMembers(object value, Type type, Module userModule)
     {
         var isGenericStruct = type.IsValueType && type.IsGenericType;
-        if (type.Module == userModule || CompiledCode.IsInCell(type) || isGenericStruct)
+        var isGenerator = type == typeof(Rng) || (type.DeclaringType ?? type) == typeof(Random);
+        var isOpened = type.Module == userModule || CompiledCode.IsInCell(type) || isGenericStruct || isGenerator;
+        if (isOpened || CodePlace.IsLibraryCode(type))
         {
-            var fieldValues = type.GetFields(InstanceMembers).Select(field => field.GetValue(value));
-            return fieldValues.Concat(ListMembers(value, type.BaseType!, userModule));
+            // Of the library's own objects, such as a cluster, only the simulation counts.
+            var fields = type.GetFields(InstanceMembers)
+                .Where(field => isOpened || field.FieldType == typeof(Simulation));
+            return fields.Select(field => field.GetValue(value)).Concat(ListMembers(value, type.BaseType!, userModule));
         }
 
         var isCollection = type.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true;

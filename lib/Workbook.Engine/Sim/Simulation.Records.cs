@@ -117,7 +117,8 @@ public sealed partial class Simulation
     internal void Record(TraceKind kind, NodeId node, string text, TraceEvent? traceEvent = null)
     {
         if (!IsRecording) return;
-        var record = new TraceRecord(Trace.Total, Now, kind, node, Peer: default, MessageId: 0, Message: null, text)
+        var record = new TraceRecord(
+            Trace.NextIndex, Now, kind, node, Peer: default, MessageId: 0, Message: null, text)
         {
             Event = traceEvent,
         };
@@ -131,7 +132,8 @@ public sealed partial class Simulation
         var isAtSender = kind == TraceKind.Sent;
         var node = isAtSender ? delivery.From.Id : delivery.To.Id;
         var peer = isAtSender ? delivery.To.Id : delivery.From.Id;
-        var record = new TraceRecord(Trace.Total, Now, kind, node, peer, delivery.MessageId, delivery.Message, text)
+        var record = new TraceRecord(
+            Trace.NextIndex, Now, kind, node, peer, delivery.MessageId, delivery.Message, text)
         {
             Event = traceEvent,
             Role = delivery.Kind,

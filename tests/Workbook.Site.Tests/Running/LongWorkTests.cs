@@ -50,6 +50,7 @@ public sealed class LongWorkTests : IDisposable
                 .Reduce((word, ones) => ones.Sum()).Run("lines.txt");
             """, @"\d of \d+ map tasks"),
         ("Explore.Measure(10_000_000, Delay);", @"\d runs"),
+        ("Workbook.Sweeps.Sweep.Over(\"x\", [1]).Measure((x, _) => Delay(x), seeds: 1_000_000);", @"\d runs"),
         ("""
             Explore.Everything(order => ScenarioRun.Play(order, run =>
             {

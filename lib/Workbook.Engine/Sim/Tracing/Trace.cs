@@ -119,7 +119,19 @@ public sealed class Trace
     internal Trace(TraceLimit limit) => _limit = limit;
 
     /// <summary>The total number of records, including those no longer kept.</summary>
-    public long Total { get; private set; }
+    public long Total
+    {
+        get
+        {
+            OnRead?.Invoke();
+            return NextIndex;
+        }
+    }
+
+    /// <summary>Hears every read of the records, because each one uses <see cref="Total"/>.</summary>
+    internal Action? OnRead { get; init; }
+
+    internal long NextIndex { get; private set; }
 
     /// <summary>The number of records kept.</summary>
     public int Retained => (int)Math.Min(Total, _limit.MaxRecords);
@@ -189,20 +201,20 @@ public sealed class Trace
     /// <summary>Whether records are kept. Most runs of an exploration keep none.</summary>
     public bool IsOn => _limit.MaxRecords > 0;
 
-    /// <summary>Adds the record whose index is <see cref="Total"/>.</summary>
+    /// <summary>Adds the record whose index is <see cref="NextIndex"/>.</summary>
     internal void Add(in TraceRecord record)
     {
         if (!IsOn) return;
-        if (Total < _limit.MaxRecords && Total % BlockLength == 0)
-            _blocks.Add(new TraceRecord[Math.Min(BlockLength, _limit.MaxRecords - Total)]);
+        if (NextIndex < _limit.MaxRecords && NextIndex % BlockLength == 0)
+            _blocks.Add(new TraceRecord[Math.Min(BlockLength, _limit.MaxRecords - NextIndex)]);
 
         // A record enters the fingerprint only when the fingerprint is read or the record is
         // overwritten.
-        var overwrittenIndex = Total - _limit.MaxRecords;
+        var overwrittenIndex = NextIndex - _limit.MaxRecords;
         if (overwrittenIndex >= _hashedCount) HashNextRecord();
 
-        SlotAt(Total) = record;
-        Total++;
+        SlotAt(NextIndex) = record;
+        NextIndex++;
     }
 
     private void HashNextRecord()

@@ -204,7 +204,7 @@ internal sealed class CellEngine
 
         var value = _state.ReturnValue is CellResult wrapped ? wrapped.Result : _state.ReturnValue;
         if (_state.ReturnValue is not null && value is not DisplayedValue)
-            sink.Show(ValueForms.Of(value, [], sink.WithPlainText), isResult: true);
+            sink.Show(ValueForms.Of(TupleNames.Restore(value, compilation), [], sink.WithPlainText), isResult: true);
         return Succeeded;
     }
 

@@ -14,9 +14,12 @@ internal sealed partial class ChartReader(JsonNode? chart)
 {
     public JsonObject Layout { get; } = chart?["layout"] as JsonObject ?? [];
 
-    /// <summary>The traces that are visible, and not empty.</summary>
+    /// <summary>The traces that are visible and not empty, without the bands around lines.</summary>
     public List<JsonObject> Traces { get; } =
-        [.. ListVisible(chart?["data"]).Where(trace => trace["x"] is not JsonArray { Count: 0 })];
+    [
+        .. ListVisible(chart?["data"])
+            .Where(trace => trace["x"] is not JsonArray { Count: 0 } && $"{trace["name"]}" != ChartBands.Name),
+    ];
 
     public static IEnumerable<JsonObject> ListVisible(JsonNode? items) =>
         (items as JsonArray ?? []).OfType<JsonObject>().Where(item => $"{item["visible"]}" is "" or "true");
@@ -96,7 +99,7 @@ internal sealed partial class ChartReader(JsonNode? chart)
     };
 
     /// <summary>A trace says "x2" for "xaxis2", and "x" or "x1" for "xaxis".</summary>
-    private static string NameAxis(JsonObject trace, string letter)
+    public static string NameAxis(JsonObject trace, string letter)
     {
         var number = $"{trace[$"{letter}axis"]}".TrimStart('x', 'y');
         return number == "1" ? $"{letter}axis" : $"{letter}axis{number}";

@@ -1,14 +1,14 @@
 using System.Text.RegularExpressions;
 
-namespace Workbook.Cli.Grading;
+namespace Workbook.Data;
 
-/// <summary>Writes CSV in which a student's text stays text when a spreadsheet opens it.</summary>
+/// <summary>Writes CSV in which a user's text stays text when a spreadsheet opens it.</summary>
 internal static partial class CsvText
 {
     /// <summary>Excel reads a file as UTF-8 only when it starts with this.</summary>
     internal const string ByteOrderMark = "\uFEFF";
 
-    internal static string Format(IEnumerable<IEnumerable<string>> rows) =>
+    internal static string Format(IEnumerable<IEnumerable<object?>> rows) =>
         string.Concat(rows.Select(row => string.Join(',', row.Select(FormatField)) + "\r\n"));
 
     /// <summary>
@@ -18,10 +18,13 @@ internal static partial class CsvText
     /// </summary>
     internal static string EscapeFormulas(string text) => FormulaStartPattern().Replace(text, "'");
 
-    private static string FormatField(string text)
+    private static string FormatField(object? value)
     {
+        // A negative number must not be escaped.
+        if (value is double number) return RecordType.FormatScalar(number);
+
         const string Quote = "\"";
-        var field = EscapeFormulas(text);
+        var field = EscapeFormulas(RecordType.FormatScalar(value));
         var needsQuotes = field.AsSpan().ContainsAny(",;\"\t\r\n");
         return needsQuotes ? Quote + field.Replace(Quote, Quote + Quote) + Quote : field;
     }
