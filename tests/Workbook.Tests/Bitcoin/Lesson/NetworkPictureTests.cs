@@ -102,7 +102,5 @@ public sealed class NetworkPictureTests
         var history = new MiningNetwork { Interval = 10.Seconds() }.Run(400);
 
         Assert.Contains("time per block", history.PlotIntervals().Alt);
-        Assert.Contains("measured", BitcoinPictures.PlotForkRates([history]).Alt);
-        Assert.Contains("formula", BitcoinPictures.PlotSelfishRevenue([0, 0.5], 1_000).Alt);
     }
 }

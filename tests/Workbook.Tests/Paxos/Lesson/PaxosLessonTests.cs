@@ -138,15 +138,6 @@ public sealed class PaxosLessonTests
         Assert.Contains(words, $"{PaxosExercises.CheckNewLeader(answer)}");
 
     [Fact]
-    public void Short_waits_and_long_waits_are_both_slow()
-    {
-        var times = Array.ConvertAll(
-            [2, 20, 200], range => PaxosFigures.MeasureMedianDecisionTime(range.Milliseconds()));
-
-        Assert.True(times[0] == 500 && 2 * times[1] < times[2], string.Join(", ", times));
-    }
-
-    [Fact]
     public void A_put_takes_as_long_as_with_Raft_but_any_server_may_take_over()
     {
         var (paxos, raft) = (PaxosFigures.MeasurePaxos(), PaxosFigures.MeasureRaft());

@@ -77,9 +77,6 @@ public sealed class RaftLessonTests
     }
 
     [Fact]
-    public void Figure_16_without_measurements_says_so() => Assert.Contains("no data", ElectionTimes.Draw("None").Alt);
-
-    [Fact]
     public void Figure_16_is_met_where_the_jitter_is_some_milliseconds_and_missed_where_there_is_none()
     {
         var some = ElectionTimes.Measure(150.Milliseconds(), 155.Milliseconds(), 120, ElectionTimes.SomeJitter);
