@@ -10,26 +10,34 @@ internal sealed class SweepChart<TX, TSeries>(Parameter<TX> x, Parameter<TSeries
 {
     /// <summary>This many values fit along an axis on a phone.</summary>
     private const int MaxTicks = 8;
-    private const int PanelHeight = 280;
+    private const int LettersPerLine = 46;
+    private const int MaxFailureLength = 260;
+
+    // These lengths are in pixels.
+    private const int PanelHeight = 240;
+    private const int LineHeight = 17;
 
     private readonly double[] _places = [.. x.Values.Select(x.PlaceOf).OfType<double>()];
 
     private bool IsNumeric => _places.Length == x.Values.Count;
 
-    public GenericChart Draw(IReadOnlyList<SweepRow<TX, TSeries>> rows)
+    /// <param name="failures">A sentence that goes into the chart, so that no copy lacks it.</param>
+    public GenericChart Draw(IReadOnlyList<SweepRow<TX, TSeries>> rows, string? failures)
     {
         var panels = rows.GroupBy(row => row.Title).ToList();
         var chart = panels is [var onlyPanel]
             ? DrawPanel(onlyPanel, index: 0)
-            : Chart.Grid([.. panels.Select(DrawPanel)], nRows: panels.Count, nCols: 1)
-                .WithLayoutStyle(new { height = 124 + PanelHeight * panels.Count });
+            : Chart.Grid([.. panels.Select(DrawPanel)], nRows: panels.Count, nCols: 1);
 
+        List<string> notes = [];
+        if (seeds > 1) notes.Add($"Medians of {Words.Number(seeds)} seeds, and their middle 80 %");
+        if (failures is not null) notes.AddRange(Words.Wrap(Words.Cut(failures, MaxFailureLength), LettersPerLine));
+        if (notes.Count > 0) chart = chart.WithCornerNote(string.Join("<br>", notes.Select(ChartText.Escape)));
+
+        var margin = new { l = 56, r = 16, t = 52 + LineHeight * notes.Count, b = 72 };
         var quantities = Words.Capitalize(Words.List(panels.Select(panel => panel.Key.Name)));
-        chart = chart.WithTitle(ChartText.Escape($"{quantities}, by {x.Title.Name}"));
-        if (seeds == 1) return chart;
-
-        var text = $"medians of {Words.Number(seeds)} seeds, with their middle 80 %";
-        return chart.WithCornerNote(text).WithLayoutStyle(new { margin = new { l = 56, r = 16, t = 68, b = 72 } });
+        return chart.WithTitle(ChartText.Escape($"{quantities}, by {x.Title.Name}"))
+            .WithLayoutStyle(new { margin, height = margin.t + 2 * margin.b + PanelHeight * panels.Count });
     }
 
     private GenericChart DrawPanel(IGrouping<AxisTitle, SweepRow<TX, TSeries>> rows, int index)
@@ -67,7 +75,7 @@ internal sealed class SweepChart<TX, TSeries>(Parameter<TX> x, Parameter<TSeries
 
     /// <summary>A point without any number has its cross at 0.</summary>
     private GenericChart MarkFailures(List<SweepRow<TX, TSeries>> rows) => Chart
-        .Point(rows.Select(PlaceOf), rows.Select(row => row.Median ?? 0), "some runs failed, and are left out")
+        .Point(rows.Select(PlaceOf), rows.Select(row => row.Median ?? 0), "some runs failed")
         .WithTraceStyle(new
         {
             text = rows.ConvertAll(row => $"{row.Failed} of {seeds} failed"),

@@ -10,7 +10,7 @@ namespace Workbook.Sweeps;
 /// </summary>
 /// <typeparam name="TX">The first parameter.</typeparam>
 /// <typeparam name="TSeries">The second parameter, if there is one.</typeparam>
-[TypeFormatterSource]
+[TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain])]
 public sealed class SweepResult<TX, TSeries> : IDisplay
 {
     private readonly Parameter<TX> _x;
@@ -45,7 +45,7 @@ public sealed class SweepResult<TX, TSeries> : IDisplay
     }
 
     /// <summary>The chart, which you can change or combine with others.</summary>
-    public GenericChart ToChart() => new SweepChart<TX, TSeries>(_x, _series, _seeds).Draw(Rows);
+    public GenericChart ToChart() => new SweepChart<TX, TSeries>(_x, _series, _seeds).Draw(Rows, DescribeFailures());
 
     /// <summary>The chart with a title of your own.</summary>
     public GenericChart WithTitle(string title) => ToChart().WithTitle(title);
@@ -75,11 +75,7 @@ public sealed class SweepResult<TX, TSeries> : IDisplay
     }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle()
-    {
-        var chart = ForeignChart.Of(ToChart())!;
-        return DescribeFailures() is { } failures ? chart.WithCaption(failures) : chart;
-    }
+    public MimeBundle ToMimeBundle() => ForeignChart.Of(ToChart())!;
 
     /// <summary>The table as text.</summary>
     public override string ToString() => $"{ToTable()}\n{DescribeFailures()}".TrimEnd();
