@@ -31,10 +31,15 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
     /// <param name="attack">The way in which the log cheats. By default it is honest.</param>
     /// <param name="rules">The rules in force. The default is all of them.</param>
+    /// <param name="network">By default, a message takes 20 to 200 ms and is never lost.</param>
     public TransparencyCluster(
-        Schedule? seed = null, LogAttack attack = LogAttack.None, TransparencyRules? rules = null)
+        Schedule? seed = null,
+        LogAttack attack = LogAttack.None,
+        TransparencyRules? rules = null,
+        NetworkOptions? network = null)
         : base(new Simulation(
-            seed ?? 1UL, new NetworkOptions { Delay = Delay.Uniform(20.Milliseconds(), 200.Milliseconds()) }))
+            seed ?? 1UL,
+            network ?? new NetworkOptions { Delay = Delay.Uniform(20.Milliseconds(), 200.Milliseconds()) }))
     {
         rules ??= TransparencyRules.All;
         _isHonest = attack is LogAttack.None or LogAttack.NotLogged or LogAttack.OtherPromise;

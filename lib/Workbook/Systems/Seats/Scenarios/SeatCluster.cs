@@ -33,9 +33,18 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     /// <param name="votes">The votes needed to lead or to sell; by default a majority.</param>
     /// <param name="seed">Decides every random choice; 1 by default.</param>
     /// <param name="rules">The rules; all by default.</param>
+    /// <param name="network">
+    /// The network on land and across the sea. By default, a message takes about 25 ms on land and
+    /// 80 ms across the sea.
+    /// </param>
     /// <exception cref="ArgumentException">A number is out of range.</exception>
-    public SeatCluster(int servers = 5, int? votes = null, Schedule? seed = null, SeatRules? rules = null)
-        : base(new Simulation(seed ?? 1UL, new() { Delay = LandDelay }))
+    public SeatCluster(
+        int servers = 5,
+        int? votes = null,
+        Schedule? seed = null,
+        SeatRules? rules = null,
+        NetworkOptions? network = null)
+        : base(new Simulation(seed ?? 1UL, network ?? new() { Delay = LandDelay }))
     {
         VotesNeeded = votes ?? servers / 2 + 1;
         if (servers is < 1 or > MaxServers || VotesNeeded < 1 || VotesNeeded > servers)
@@ -54,7 +63,11 @@ public sealed class SeatCluster : Cluster<SeatCluster>
                 Run.Add(node, () => new Customer(Servers));
         }
 
-        foreach (var (from, to) in SeaLinks) Run.Network.SetDelay(from, to, SeaDelay);
+        if (network is null)
+        {
+            foreach (var (from, to) in SeaLinks) Run.Network.SetDelay(from, to, SeaDelay);
+        }
+
         Run.Operations = [.. Customers.Select(customer => new ClientOperation(customer, BuyOperation, BuySeat))];
 
         Run.RunFor(FirstElectionDuration);

@@ -38,12 +38,21 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// Decides the delay of each message, and the random crashes of workers; 1 by default.
     /// </param>
     /// <param name="options">The machines and their costs.</param>
+    /// <param name="rules">If given, they replace those in the context's options.</param>
+    /// <param name="network">If given, it replaces the one in <paramref name="options"/>.</param>
     /// <exception cref="SparkException">A number is out of range.</exception>
-    public SparkCluster(int workers, Schedule? seed = null, ClusterOptions? options = null)
-        : base(CreateSimulation(seed, options ?? new ClusterOptions()))
+    public SparkCluster(
+        int workers,
+        Schedule? seed = null,
+        ClusterOptions? options = null,
+        SparkRules? rules = null,
+        NetworkOptions? network = null)
+        : base(CreateSimulation(seed, network ?? options?.Network))
     {
         Run.View = SparkDiagrams.View;
+        Rules = rules;
         Options = options ?? new ClusterOptions();
+        if (network is not null) Options = Options with { Network = network };
         Options.Validate(workers);
         Workers = [.. Enumerable.Range(1, workers).Select(number => $"w{number}")];
         Machines = new SparkMachines(Workers, Options);
@@ -59,6 +68,9 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     public TimeSpan Now => Run.Now.SinceStart;
 
     internal SparkMachines Machines { get; }
+
+    /// <summary>The rules for the cluster's context; null if the context chooses them.</summary>
+    internal SparkRules? Rules { get; }
 
     /// <inheritdoc/>
     protected override Simulation BootedRun => _hasContext
@@ -137,11 +149,11 @@ public sealed class SparkCluster : Cluster<SparkCluster>
             CrashAt(crash.Worker, Now + crash.After);
     }
 
-    private static Simulation CreateSimulation(Schedule? seed, ClusterOptions options)
+    private static Simulation CreateSimulation(Schedule? seed, NetworkOptions? network)
     {
         var schedule = seed ?? 1UL;
         var traceLimit = seed?.Trace ?? TraceLimit.Newest(DefaultTraceLength);
-        return new Simulation(schedule with { Trace = traceLimit }, options.Network);
+        return new Simulation(schedule with { Trace = traceLimit }, network);
     }
 
     private void PlanRandomCrash(string worker, TimeSpan meanUptime, Rng random)

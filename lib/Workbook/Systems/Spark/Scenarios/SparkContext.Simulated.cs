@@ -16,8 +16,7 @@ public sealed partial class SparkContext
     /// <exception cref="SparkException">A number is less than 1, or the cluster has a
     /// context.</exception>
     public SparkContext(SparkCluster cluster, SparkOptions? options = null)
-        : this(options, context => new ClusterEngine(
-            context, cluster ?? throw new ArgumentNullException(nameof(cluster))))
+        : this(CombineOptions(cluster, options), context => new ClusterEngine(context, cluster))
     {
     }
 
@@ -35,5 +34,12 @@ public sealed partial class SparkContext
         // The job has read every partition, so it has written the dataset's whole checkpoint.
         if (rdd.IsMarkedForCheckpoint) rdd.ForgetLineage();
         return [.. results.SelectMany(part => (T[])part!)];
+    }
+
+    private static SparkOptions CombineOptions(SparkCluster cluster, SparkOptions? options)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        options ??= new SparkOptions();
+        return options with { Rules = cluster.Rules ?? options.Rules };
     }
 }

@@ -26,8 +26,17 @@ public sealed class SparkShell : Cluster<SparkShell>
 
     /// <summary>Boots the driver and the workers at virtual time 0.</summary>
     /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
-    public SparkShell(Schedule? seed = null)
-        : this(new SparkCluster(workers: 4, seed ?? 1UL), new() { Partitions = 6 }, ShellQuestion.CreatePaperQuestions)
+    /// <param name="options">The machines and their costs.</param>
+    /// <param name="network">If given, it replaces the one in <paramref name="options"/>.</param>
+    public SparkShell(
+        Schedule? seed = null,
+        SparkRules? rules = null,
+        ClusterOptions? options = null,
+        NetworkOptions? network = null)
+        : this(
+            new SparkCluster(workers: 4, seed ?? 1UL, options, rules, network),
+            new() { Partitions = 6 },
+            ShellQuestion.CreatePaperQuestions)
     {
     }
 
