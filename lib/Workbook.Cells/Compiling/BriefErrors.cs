@@ -20,10 +20,11 @@ internal static partial class BriefErrors
             ("CS1061" or "CS0117", [var type, var name, ..]) =>
                 $"{type} has no '{name}'.{SuggestFix(cell, error, name)}",
             ("CS0103" or "CS0246", [var name, ..]) => $"'{name}' is unknown here.{SuggestFix(cell, error, name)}",
-            ("CS0029" or "CS0266" or "CS1503", [var given, var wanted]) => $"This is {given}, but must be {wanted}.",
+            ("CS0029" or "CS0266" or "CS1503", [var given, var wanted]) =>
+                $"This is {given}, but must be {wanted}.{KnownNames.Suggest(cell, error)}",
             ("CS7036", [var parameter, ..]) => $"The call needs a value for '{parameter}'.",
             ("CS1739", [var method, var name]) when !HasOverloadWith(name, cell, error) =>
-                $"{method} has no parameter '{name}'.",
+                $"{method} has no parameter '{name}'.{KnownNames.Suggest(cell, error)}",
             ("CS4014", _) when CanAwait(error.Location) => "Nothing waits for this call. Put 'await' before it.",
             ("CS4014", _) => "Nothing waits for this call, and only an async function can await it.",
             _ => null,
@@ -60,7 +61,7 @@ internal static partial class BriefErrors
             .Where(candidate => IsSimilar(candidate.Name, name))
             .OrderBy(candidate => Math.Abs(candidate.Name.Length - name.Length))
             .FirstOrDefault();
-        return closestMatch is null ? "" : $" Did you mean '{closestMatch.Name}'?";
+        return closestMatch is null ? KnownNames.Suggest(cell, error) : $" Did you mean '{closestMatch.Name}'?";
     }
 
     /// <summary>

@@ -82,6 +82,7 @@ internal static partial class CompilerErrors
         "CS2015" => TextFile.DescribeProblem(FileNameOf(error)),
         _ when (FindScriptAdvice(error) ?? FindPortingAdvice(cell, error)) is { } advice => advice,
         _ when MissingUsing.SuggestUsing(cell, error) is { Length: > 0 } hint => $"{MessageOf(error)}.{hint}",
+        _ when KnownNames.Suggest(cell, error) is { Length: > 0 } hint => $"{MessageOf(error)}.{hint}",
         _ => null,
     };
 

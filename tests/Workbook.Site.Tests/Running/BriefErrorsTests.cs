@@ -1,3 +1,4 @@
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Scripting;
 using Microsoft.CodeAnalysis.Scripting;
 using Workbook.Cells;
@@ -22,6 +23,30 @@ public sealed class BriefErrorsTests
 
         Assert.Contains(advice, message);
         Assert.InRange(message.Length, 1, 500);
+    }
+
+    [Theory]
+    [InlineData("new Link { Latency = 1 }", " You can set `Delay`, `Loss`.")]
+    [InlineData("new Link() with { Latency = 1 }", " You can set `Delay`, `Loss`.")]
+    [InlineData("new Store(link: new() { Latency = 1 })", " You can set `Delay`, `Loss`.")]
+    [InlineData("new Store(network: null)", " It takes `servers:`, `name:`, `link:`.")]
+    [InlineData("new Store(name: new Link())", " This value fits `link:`.")]
+    [InlineData("new Store(name: 3)", "")]
+    [InlineData("Link.Latency", "")]
+    public void A_wrong_guess_gets_the_names_that_exist(string code, string hint)
+    {
+        var script = CSharpScript.Create($$"""
+            record Link { public int Delay { get; init; } public int Loss { get; set; } public int Sent => 0; }
+            class Store(int servers = 3, string name = null, Link link = null);
+            {{code}}
+            """);
+        var error = script.Compile(TestContext.Current.CancellationToken)
+            .Single(found => found.Severity == DiagnosticSeverity.Error);
+        var cell = script.GetCompilation();
+
+        Assert.Equal(hint, KnownNames.Suggest(cell, error));
+        Assert.EndsWith(hint, CompilerErrors.From(cell, [error])[0].Message);
+        Assert.EndsWith(hint, BriefErrors.Of(cell, error));
     }
 
     [Theory]
