@@ -192,11 +192,14 @@ public abstract partial class Cluster<TSelf>
 
         // Nobody can tell a long script from an endless one, so the traffic has a limit, too.
         var maxTraffic = CountTraffic() + MaxExtraTraffic;
+
+        // The wait outlasts the repeated faults that have begun by now, but no later ones.
+        var repetitionEnd = Run.FaultLog.EndOf(FaultSource.Repetition);
         while (!Run.IsTruncated && !Run.IsAbandoned && !isTooBusy)
         {
             var answerTimes = Run.Nodes.Where(node => node.Id == (client ?? node.Id)).Select(node => node.ProgressTime);
             var progressTime = ProgressTime;
-            var end = answerTimes.Append(progressTime).Append(FindPlanEnd()).Max() + WaitLimit;
+            var end = answerTimes.Concat([progressTime, FindPlanEnd(), repetitionEnd]).Max() + WaitLimit;
             if (Run.Now >= end) return false;
 
             Run.RunUntil(() => condition() || CountTraffic() >= maxTraffic, end - Run.Now);

@@ -26,20 +26,27 @@ public sealed class LoadComparison : IDisplay
 
     private static IEnumerable<(string Row, string Value)> ListFigures(LoadReport report)
     {
+        if (report.Offer is { } offer) yield return ("requests offered per second", Words.Number(offer.Rate));
         yield return ("requests done per second", Words.Number(RoundRate(report.Rate)));
+
+        // An open request has only a lower bound for its latency.
+        var bound = report.StillOpen > 0 ? "at least " : "";
         foreach (var (kind, _, median, p99) in report.Kinds)
         {
-            yield return ($"{kind}: median", Words.RoundTime(median));
-            yield return ($"{kind}: 99 % within", Words.RoundTime(p99));
+            yield return ($"{kind}: median", bound + Words.RoundTime(median));
+            yield return ($"{kind}: 99 % within", bound + Words.RoundTime(p99));
         }
 
-        if (report.Count > 0) yield return ("slowest request", Words.RoundTime(report.Slowest));
+        if (report.Count + report.StillOpen > 0)
+            yield return ("slowest request", bound + Words.RoundTime(report.Slowest));
         yield return ("longest time without an answer", Words.RoundTime(report.LongestSilence));
+        if (report.Failures is { } failures) yield return ("requests not done", $"{failures} of {report.Offered}");
+        if (report.Offer is not null) yield return ("still open at the end", Words.Number(report.StillOpen));
         if (report.Costs is not { } costs) yield break;
+        if (report.Offer is not null) yield return ("longest queue for a client", Words.Number(costs.LongestQueue));
         yield return ("messages per request", Words.Number(Math.Round(costs.MessagesPerRequest, 1)));
         yield return ("retries", Words.Number(costs.Retries));
         yield return ("aborts", Words.Number(costs.Aborts));
-        yield return ("requests not done", $"{costs.Failures} of {report.Count + costs.Failures}");
         if (costs.BusiestServer is not { } server) yield break;
         yield return ("busiest server", server.Name);
         yield return ("its share of the servers' messages", FormatShare(costs.BusiestShare));
@@ -69,8 +76,10 @@ public sealed class LoadComparison : IDisplay
     /// <summary>The engine has no package for charts, so the course's library draws this one.</summary>
     private MimeBundle? DrawChart()
     {
-        if (Reports.All(named => named.Report.Count == 0)) return null;
-        var draw = FindCourseLibrary()?.GetType("Workbook.Notebooks.LatencyChart")?.GetMethod("Draw");
+        var isTimeline = Reports is [{ Report.Offer: not null }];
+        if (!isTimeline && Reports.All(named => named.Report.Count == 0)) return null;
+        var chartName = isTimeline ? "LoadTimeline" : "LatencyChart";
+        var draw = FindCourseLibrary()?.GetType($"Workbook.Notebooks.{chartName}")?.GetMethod("Draw");
         return draw?.CreateDelegate<Func<LoadComparison, MimeBundle>>()(this);
     }
 
@@ -82,6 +91,12 @@ public sealed class LoadComparison : IDisplay
             columns.Add((name, row => valueByRow.GetValueOrDefault(row, "–")));
         var rows = figures.OrderByDescending(column => column.Count).SelectMany(column => column.Keys).Distinct();
         var table = Table.Of("Under load", rows, [.. columns]).ToMimeBundle();
+
+        if (Reports.Any(named => named.Report.Costs?.DelayedCount * 2 > named.Report.Offered))
+        {
+            table = table.WithCaption("Most requests had to wait for a client that could send them. If the servers "
+                + "were neither busy nor down, these figures measure the clients, so give the cluster more of them.");
+        }
 
         // One retry in ten requests is more than a lost message or an election explains.
         var hasManyRetries = Reports.Any(named => named.Report.Retries * 10 > named.Report.Count);

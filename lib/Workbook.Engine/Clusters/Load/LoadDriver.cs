@@ -1,8 +1,12 @@
+using Workbook.Check;
 using Workbook.Sim;
 
 namespace Workbook.Clusters;
 
-/// <summary>Keeps a cluster's real clients busy, and counts what that costs.</summary>
+/// <summary>
+/// Lets a cluster's real clients make requests, and counts what that costs. <see cref="Start"/>
+/// keeps them busy, as a closed load; an <see cref="OpenLoad"/> decides by itself when they ask.
+/// </summary>
 internal sealed class LoadDriver : IDisposable
 {
     /// <summary>A client whose operations take no time rests, or it would get all requests.</summary>
@@ -15,12 +19,13 @@ internal sealed class LoadDriver : IDisposable
     private readonly Dictionary<NodeId, int> _receivedByServer = [];
     private readonly Dictionary<NodeId, RetryCounter> _retriesByClient = [];
     private readonly List<ClientRequest> _loops = [];
-    private readonly List<AnsweredRequest> _answers = [];
+    private readonly List<LoadRequest> _records = [];
     private readonly Instant _start;
     private readonly long _sentBefore;
     private readonly int _abortsBefore;
     private int _requests;
     private int _begunCount;
+    private bool _isDisposed;
 
     /// <param name="clients">Each client's operations.</param>
     /// <param name="perMessage">The time that a server needs for each message that it receives.</param>
@@ -42,6 +47,9 @@ internal sealed class LoadDriver : IDisposable
         run.Network.Arriving += OnArriving;
     }
 
+    /// <summary>Each client's operations.</summary>
+    public ILookup<NodeId, ClientOperation> Clients => _clients;
+
     /// <summary>The requests that have ended, with or without success.</summary>
     public int EndedCount { get; private set; }
 
@@ -61,18 +69,58 @@ internal sealed class LoadDriver : IDisposable
         }
     }
 
-    public LoadReport CreateReport()
+    /// <summary>Makes one request, as part of the client's own code, and records its outcome.</summary>
+    public async Task Perform(Process client, ClientOperation operation, Instant dueAt)
+    {
+        var node = _run[client.Self];
+        var retries = _retriesByClient.GetValueOrDefault(node.Id);
+        retries?.BeginRequest(client);
+        node.HasLastRequestFailed = false;
+        await operation.Do(client);
+
+        // A request that ends after its client's crash or after the report has been counted already.
+        if (node.Process != client || _isDisposed) return;
+        retries?.EndRequest(client);
+        HasTakenTime |= _run.Now > dueAt;
+        Record(operation.Name, dueAt, node.HasLastRequestFailed ? RequestOutcome.Failed : RequestOutcome.Answered);
+
+        // The client may have other open requests, which have not failed.
+        node.HasLastRequestFailed = false;
+    }
+
+    /// <summary>Records what has become of a request by now.</summary>
+    public void Record(string kind, Instant dueAt, RequestOutcome outcome)
+    {
+        _records.Add(new(kind, dueAt, _run.Now, outcome));
+        if (outcome != RequestOutcome.Open) EndedCount++;
+    }
+
+    public LoadCosts CountCosts()
     {
         var busiest = _receivedByServer.Count == 0 ? default : _receivedByServer.MaxBy(server => server.Value);
-        var costs = new LoadCosts(
-            Failures: _requests - _answers.Count,
+        return new LoadCosts(
             MessagesPerRequest: (double)(_run.Network.Sent - _sentBefore) / Math.Max(1, EndedCount),
             Retries: _retriesByClient.Values.Sum(retries => retries.Count),
             Aborts: CountAborts() - _abortsBefore,
             BusiestServer: busiest.Value == 0 ? null : (NodeId?)busiest.Key,
             BusiestShare: (double)busiest.Value / Math.Max(1, _receivedByServer.Values.Sum()));
-        return new LoadReport(_answers, [.. _servers.Values], _start.SinceStart, _run.Now - _start) { Costs = costs };
     }
+
+    /// <summary>The report of a closed load. Requests that crashes have prevented count as failed.</summary>
+    public LoadReport CreateReport()
+    {
+        var costs = CountCosts();
+        while (_records.Count < _requests) Record(kind: "", _run.Now, RequestOutcome.Failed);
+        return CreateReport(_run.Now - _start, costs, rate: null);
+    }
+
+    /// <param name="rate">The offered requests per second; null for a closed load.</param>
+    public LoadReport CreateReport(TimeSpan length, LoadCosts costs, double? rate) =>
+        new(_records, [.. _servers.Values], _start.SinceStart, length)
+        {
+            Costs = costs,
+            Offer = rate is null ? null : new(rate.Value, _records, FaultPeriod.ListAll(_run)),
+        };
 
     public void Dispose()
     {
@@ -81,28 +129,19 @@ internal sealed class LoadDriver : IDisposable
 
         // After an exception, the clients end their open requests, and begin no more.
         _begunCount = int.MaxValue;
+        _isDisposed = true;
     }
 
     private int CountAborts() => _clients.Sum(client => _run[client.Key].AbortCount);
 
     private async Task<string> Repeat(Process client, ClientOperation[] operations, int firstTurn)
     {
-        var node = _run[client.Self];
         var instantCount = 0;
         for (var turn = firstTurn; _begunCount < _requests; turn++)
         {
             _begunCount++;
-            var operation = operations[turn % operations.Length];
             var sentAt = _run.Now;
-            var retries = _retriesByClient.GetValueOrDefault(node.Id);
-            retries?.BeginRequest(client);
-            node.HasLastRequestFailed = false;
-            await operation.Do(client);
-
-            retries?.EndRequest(client);
-            EndedCount++;
-            HasTakenTime |= _run.Now > sentAt;
-            if (!node.HasLastRequestFailed) _answers.Add(new(operation.Name, sentAt, _run.Now));
+            await Perform(client, operations[turn % operations.Length], sentAt);
             instantCount = _run.Now > sentAt ? 0 : instantCount + 1;
             if (instantCount >= operations.Length && _begunCount < _requests) await client.OwnHost.Sleep(Rest);
         }

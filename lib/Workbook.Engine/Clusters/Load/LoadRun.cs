@@ -3,9 +3,6 @@ using Workbook.Sim;
 
 namespace Workbook.Clusters;
 
-/// <summary>A request that was answered.</summary>
-internal readonly record struct AnsweredRequest(string Kind, Instant SentAt, Instant AnsweredAt);
-
 /// <summary>
 /// A server as a queue, with the stretches of time in which it was busy without a pause.
 /// </summary>
@@ -62,7 +59,7 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> nextReque
     public IEnumerable<LoadServer> Servers =>
         _servers.Values.OrderBy(server => server.Id.Name, Comparer<string>.Create(Words.CompareNaturally));
 
-    public List<AnsweredRequest> AnsweredRequests { get; } = [];
+    public List<LoadRequest> AnsweredRequests { get; } = [];
 
     public void Run(int clients, Instant end)
     {
@@ -224,7 +221,7 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> nextReque
             if (Run._now == _sentAt)
                 throw new InvalidOperationException(
                     $"A request of kind “{_request!.Kind}” takes no time: let it go to a server, or wait.");
-            Run.AnsweredRequests.Add(new AnsweredRequest(_request!.Kind, _sentAt, Run._now));
+            Run.AnsweredRequests.Add(new(_request!.Kind, _sentAt, Run._now, RequestOutcome.Answered));
             ScheduleNextRequest();
         }
 

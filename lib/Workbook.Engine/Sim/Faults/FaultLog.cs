@@ -11,6 +11,9 @@ internal enum FaultSource
 
     /// <summary>A move that a viewer has added by hand.</summary>
     Viewer,
+
+    /// <summary>A move that repeats. It has no last end, so no wait may count on one.</summary>
+    Repetition,
 }
 
 /// <summary>
@@ -21,6 +24,8 @@ internal sealed class FaultLog(Simulation run)
 {
     private readonly List<(Instant At, NodeId Node, FaultEvent Fault)> _entries = [];
     private readonly Instant[] _endBySource = new Instant[Enum.GetValues<FaultSource>().Length];
+    private int _stopCount;
+    private bool _isInRepeatedMove;
 
     /// <summary>The faults and repairs so far, oldest first.</summary>
     public IReadOnlyList<(Instant At, NodeId Node, FaultEvent Fault)> Entries => _entries;
@@ -41,7 +46,38 @@ internal sealed class FaultLog(Simulation run)
     public void AddSilentRepair() => LastRepairTime = run.Now;
 
     /// <summary>Logs a fault ahead of its time, so that deadlines can wait for its end.</summary>
-    public void Announce(FaultSource source, Instant end) => _endBySource[(int)source] = EndOf(source, end);
+    public void Announce(FaultSource source, Instant end)
+    {
+        if (_isInRepeatedMove) source = FaultSource.Repetition;
+        _endBySource[(int)source] = EndOf(source, end);
+    }
+
+    /// <summary>Makes a move after each interval, until <see cref="StopRepetitions"/>.</summary>
+    public void Repeat(TimeSpan interval, Action move)
+    {
+        var stopCount = _stopCount;
+        run.At(run.Now.SinceStart + interval, () =>
+        {
+            if (stopCount != _stopCount) return;
+            Repeat(interval, move);
+            _isInRepeatedMove = true;
+            try
+            {
+                move();
+            }
+            finally
+            {
+                _isInRepeatedMove = false;
+            }
+        });
+    }
+
+    /// <summary>Ends all repetitions. Waits then outlast what their last moves have planned.</summary>
+    public void StopRepetitions()
+    {
+        _stopCount++;
+        Announce(FaultSource.Script, EndOf(FaultSource.Repetition));
+    }
 
     /// <summary>The end of the source's last fault, or the given time if that is later.</summary>
     public Instant EndOf(FaultSource source, Instant notBefore = default)

@@ -21,12 +21,16 @@ internal static class FaultBands
     private const int TitleHeight = 48;
     private const int HeightBelowLabels = 380;
 
-    public static GenericChart Draw(GenericChart chart, Simulation run, TimeSpan unit)
+    public static GenericChart Draw(GenericChart chart, Simulation run, TimeSpan unit) =>
+        Draw(chart, FaultPeriod.ListAll(run), run.Now.SinceStart, unit);
+
+    /// <param name="length">The stretch of time that the chart shows.</param>
+    public static GenericChart Draw(
+        GenericChart chart, IReadOnlyList<FaultPeriod> periods, TimeSpan length, TimeSpan unit)
     {
-        var periods = FaultPeriod.ListAll(run);
         if (periods.Count == 0) return chart;
 
-        var labels = periods.Select(period => FitLabel(period, run.Now.SinceStart)).ToList();
+        var labels = periods.Select(period => FitLabel(period, length)).ToList();
         var lineCount = MaxLabelLines;
         if (labels.Contains(null))
         {

@@ -13,16 +13,11 @@ internal static class LatencyChart
     public static MimeBundle Draw(LoadComparison comparison)
     {
         var reports = comparison.Reports.Where(named => named.Report.Count > 0).ToList();
-        var (unit, unitName) = reports.Max(named => named.Report.Median).TotalMilliseconds switch
-        {
-            < 1 => (TimeSpan.FromMicroseconds(1), "µs"),
-            < 1000 => (TimeSpan.FromMilliseconds(1), "ms"),
-            _ => (TimeSpan.FromSeconds(1), "s"),
-        };
+        var (unit, unitName) = ChooseUnit(reports.Max(named => named.Report.Median));
         List<Plotly.NET.GenericChart> lines = [];
         foreach (var (name, report) in reports)
         {
-            var line = Chart.Line(ListPoints(report.Latencies, unit), Name: name);
+            var line = Chart.Line(ListPoints(report, unit), Name: name);
             lines.Add(line.WithTraceStyle(new { line = new { shape = "hv" } }));
         }
 
@@ -33,12 +28,22 @@ internal static class LatencyChart
         return ForeignChart.Of(chart)!;
     }
 
-    private static IEnumerable<(double X, double Y)> ListPoints(IReadOnlyList<TimeSpan> latencies, TimeSpan unit)
+    public static (TimeSpan Unit, string Name) ChooseUnit(TimeSpan typicalTime) => typicalTime.TotalMilliseconds switch
     {
+        < 1 => (TimeSpan.FromMicroseconds(1), "µs"),
+        < 1000 => (TimeSpan.FromMilliseconds(1), "ms"),
+        _ => (TimeSpan.FromSeconds(1), "s"),
+    };
+
+    /// <summary>The line of a load at a rate stays below 100 % if some requests were never done.</summary>
+    private static IEnumerable<(double X, double Y)> ListPoints(LoadReport report, TimeSpan unit)
+    {
+        var latencies = LoadReport.SortLatencies(report.Requests.Where(request => request.IsAnswered));
+        var total = report.Offer is null ? latencies.Count : report.Offered;
         var pointCount = Math.Min(MaxPoints, latencies.Count);
         return Enumerable.Range(1, pointCount)
             .Select(point => point * latencies.Count / pointCount)
-            .Select(count => (X: latencies[count - 1] / unit, Y: Math.Round(100.0 * count / latencies.Count, 1)))
+            .Select(count => (X: latencies[count - 1] / unit, Y: Math.Round(100.0 * count / total, 1)))
             .Prepend((latencies[0] / unit, 0));
     }
 }

@@ -1,0 +1,83 @@
+using Plotly.NET.CSharp;
+using Workbook.Check;
+using Workbook.Clusters;
+using Workbook.Draw;
+using GenericChart = Plotly.NET.GenericChart;
+
+namespace Workbook.Notebooks;
+
+/// <summary>A load at a rate over time: its latency above its throughput, with the faults shaded.</summary>
+internal static class LoadTimeline
+{
+    // With fewer requests in an interval, the lines would show mostly the chance of the arrivals.
+    private const int RequestsPerInterval = 20;
+    private const int MinIntervals = 5;
+    private const int MaxIntervals = 80;
+
+    /// <summary><see cref="LoadComparison"/> finds this method by its name.</summary>
+    public static MimeBundle Draw(LoadComparison comparison)
+    {
+        var report = comparison.Reports[0].Report;
+        var (timeUnit, timeUnitName) = LatencyChart.ChooseUnit(report.Length);
+        var (latencyUnit, latencyUnitName) = LatencyChart.ChooseUnit(report.Slowest);
+        var intervals = Split(report)
+            .Select(part => (X: (part.Start + part.Length / 2) / timeUnit, Part: part))
+            .ToList();
+        var busyIntervals = intervals.FindAll(interval => interval.Part.Failures < interval.Part.Offered);
+        var end = report.Start + report.Length;
+        double[] timeRange = [report.Start / timeUnit, end / timeUnit];
+
+        List<GenericChart> lines =
+        [
+            DrawLatency("median", part => part.Median),
+            DrawLatency("slowest", part => part.Slowest),
+            DrawRate("done", intervals.Select(interval => (interval.X, interval.Part.Rate))),
+            DrawRate("offered", timeRange.Select(time => (time, report.Offer!.Rate)))
+                .WithTraceStyle(new { line = new { dash = "dash", color = "gray" } }),
+        ];
+        if (report.Failures > report.StillOpen)
+            lines.Add(DrawRate("failed", intervals.Select(interval => (interval.X, FailureRateOf(interval.Part)))));
+
+        var chart = Chart.Combine(lines)
+            .WithTitle("Latency and throughput")
+            .WithAxisTitles($"time ({timeUnitName})", $"latency ({latencyUnitName})")
+            .WithLayoutStyle(new
+            {
+                xaxis = new { range = timeRange, anchor = "y2" },
+                yaxis = new { domain = new[] { 0.54, 1 }, rangemode = "tozero" },
+                yaxis2 = new { domain = new[] { 0, 0.46 }, rangemode = "tozero", title = new { text = "requests/s" } },
+            });
+        return ForeignChart.Of(FaultBands.Draw(chart, [.. CutFaults(report)], report.Length, timeUnit))!;
+
+        GenericChart DrawLatency(string name, Func<LoadReport, TimeSpan> latencyOf) =>
+            Chart.Line(busyIntervals.Select(interval => (interval.X, latencyOf(interval.Part) / latencyUnit)), name);
+    }
+
+    private static GenericChart DrawRate(string name, IEnumerable<(double X, double Y)> points) =>
+        Chart.Line(points, name).WithTraceStyle(new { yaxis = "y2" });
+
+    private static double FailureRateOf(LoadReport part) =>
+        (part.Offered - part.Count - part.StillOpen) / part.Length.TotalSeconds;
+
+    private static IEnumerable<LoadReport> Split(LoadReport report)
+    {
+        var count = Math.Clamp(report.Offered / RequestsPerInterval, MinIntervals, MaxIntervals);
+        var borders = Enumerable.Range(0, count + 1)
+            .Select(index => report.Start + new TimeSpan(report.Length.Ticks * index / count))
+            .Distinct()
+            .ToList();
+        return borders.Zip(borders.Skip(1), report.Between);
+    }
+
+    private static IEnumerable<FaultPeriod> CutFaults(LoadReport report)
+    {
+        var end = report.Start + report.Length;
+        return report.Offer!.Faults
+            .Where(fault => fault.From < end && (fault.To > report.Start || fault.From == report.Start))
+            .Select(fault => fault with
+            {
+                From = fault.From > report.Start ? fault.From : report.Start,
+                To = fault.To < end ? fault.To : end,
+            });
+    }
+}
