@@ -15,7 +15,7 @@ internal sealed record PutBegun(NodeId Client, ClientPut Put, Siblings Seen, Car
 internal sealed record PutAcknowledged(ClientPut Put) : ClientEvent;
 
 /// <summary>A client merges these siblings into a cart with these items.</summary>
-internal sealed record CartRead(NodeId Client, Siblings Seen, IReadOnlyList<string> Items) : ClientEvent;
+internal sealed record CartRead(NodeId Client, string Key, Siblings Seen, IReadOnlyList<string> Items) : ClientEvent;
 
 /// <summary>A client's get returns these siblings.</summary>
 internal sealed record KeyRead(NodeId Client, string Key, Siblings Seen) : ClientEvent;

@@ -36,24 +36,13 @@ public sealed partial class DynamoClient
         WriteObserved(CheckText(key), value, SeenVersionsOf(key), NextPutName(), isSingleTry: true);
 
     /// <summary>Reads the cart, and returns its items.</summary>
-    public async Task<IReadOnlyList<string>> ViewCart() => (await ReadCart()).Cart.Items;
+    public Task<IReadOnlyList<string>> ViewCart() => ViewCart(CartKey);
 
     /// <summary>Reads the cart, adds an item, and writes it back.</summary>
-    public async Task AddToCart(string item)
-    {
-        var (cart, seen) = await ReadCart();
-        var putName = NextPutName();
-        var newCart = cart.Add(item, tag: putName);
-        await WriteObserved(CartKey, $"{newCart}", seen, putName, new CartChange(item, IsAdd: true));
-    }
+    public Task AddToCart(string item) => AddToCart(item, CartKey);
 
     /// <summary>Reads the cart, removes an item, and writes it back.</summary>
-    public async Task RemoveFromCart(string item)
-    {
-        var (cart, seen) = await ReadCart();
-        var newCart = RemoveItem(cart, item);
-        await WriteObserved(CartKey, $"{newCart}", seen, NextPutName(), new CartChange(item, IsAdd: false));
-    }
+    public Task RemoveFromCart(string item) => RemoveFromCart(item, CartKey);
 
     /// <summary>
     /// Adds an amount to a counter, and returns the count as this client knows it.
@@ -69,11 +58,28 @@ public sealed partial class DynamoClient
         return counter.Value;
     }
 
-    private async Task<(ObservedRemoveSet Cart, Siblings Seen)> ReadCart()
+    internal async Task<IReadOnlyList<string>> ViewCart(string key) => (await ReadCart(key)).Cart.Items;
+
+    internal async Task AddToCart(string item, string key)
     {
-        var seen = await Get(CartKey);
+        var (cart, seen) = await ReadCart(key);
+        var putName = NextPutName();
+        var newCart = cart.Add(item, tag: putName);
+        await WriteObserved(key, $"{newCart}", seen, putName, new CartChange(item, IsAdd: true));
+    }
+
+    internal async Task RemoveFromCart(string item, string key)
+    {
+        var (cart, seen) = await ReadCart(key);
+        var newCart = RemoveItem(cart, item);
+        await WriteObserved(key, $"{newCart}", seen, NextPutName(), new CartChange(item, IsAdd: false));
+    }
+
+    private async Task<(ObservedRemoveSet Cart, Siblings Seen)> ReadCart(string key)
+    {
+        var seen = await Get(key);
         var cart = MergeCarts(seen);
-        Announce(new CartRead(Self, seen, cart.Items));
+        Announce(new CartRead(Self, key, seen, cart.Items));
         return (cart, seen);
     }
 

@@ -13,8 +13,8 @@ internal sealed class PutLedger
     private readonly List<Entry> _entries = [];
     private readonly Dictionary<string, Entry> _entriesByName = [];
     private readonly Dictionary<string, List<Entry>> _entriesByKey = [];
-    private readonly SortedDictionary<string, BigInteger> _addsByItem = new(StringComparer.Ordinal);
-    private BigInteger _plainPuts;
+    private readonly Dictionary<string, SortedDictionary<string, BigInteger>> _addsByKeyAndItem = [];
+    private readonly Dictionary<string, BigInteger> _plainPutsByKey = [];
     private readonly CounterLedger _counters = new();
 
     /// <summary>All puts, in the order in which they began.</summary>
@@ -48,7 +48,7 @@ internal sealed class PutLedger
                 _entriesByName[acknowledged.Put.Name].IsAcknowledged = true;
                 break;
             case CartRead read:
-                CheckCart(read.Client, read.Seen, read.Items);
+                CheckCart(read.Client, read.Key, read.Seen, read.Items);
                 break;
             case KeyRead get:
                 WrongAnswer ??= CheckVersions(get.Client, get.Key, get.Seen);
@@ -73,17 +73,18 @@ internal sealed class PutLedger
 
     private void RecordPut(NodeId client, ClientPut put, Siblings seen, CartChange? change)
     {
-        var (past, canceledAdds) = MergeHistories(seen.Versions);
-        var ownBit = BigInteger.One << _entries.Count;
+        var (past, canceledAdds) = MergeHistories(put.Key, seen.Versions);
+        var ownBit = BigInteger.One << EntriesOf(put.Key).Count;
         if (change is not null)
         {
-            var addsOfItem = _addsByItem.GetValueOrDefault(change.Item);
-            if (change.IsAdd) _addsByItem[change.Item] = addsOfItem | ownBit;
+            var addsByItem = AddsOf(put.Key);
+            var addsOfItem = addsByItem.GetValueOrDefault(change.Item);
+            if (change.IsAdd) addsByItem[change.Item] = addsOfItem | ownBit;
             else canceledAdds |= past & addsOfItem;
         }
         else
         {
-            _plainPuts |= ownBit;
+            _plainPutsByKey[put.Key] = _plainPutsByKey.GetValueOrDefault(put.Key) | ownBit;
         }
 
         var entry = new Entry(client, put, change, seen, ownBit, past | ownBit, canceledAdds);
@@ -95,16 +96,22 @@ internal sealed class PutLedger
 
     private List<Entry> EntriesOf(string key) => _entriesByKey.GetValueOrDefault(key) ?? [];
 
+    private SortedDictionary<string, BigInteger> AddsOf(string key)
+    {
+        if (!_addsByKeyAndItem.ContainsKey(key)) _addsByKeyAndItem[key] = new(StringComparer.Ordinal);
+        return _addsByKeyAndItem[key];
+    }
+
     /// <summary>
     /// An item belongs in the cart if, and only if, it has an add that no remove has seen.
     /// </summary>
-    private void CheckCart(NodeId client, Siblings seen, IReadOnlyList<string> items)
+    private void CheckCart(NodeId client, string key, Siblings seen, IReadOnlyList<string> items)
     {
-        var (past, canceledAdds) = MergeHistories(seen.Versions);
+        var (past, canceledAdds) = MergeHistories(key, seen.Versions);
 
         // A plain put replaces the whole cart, so the adds and removes no longer tell its items.
-        if (!(past & _plainPuts).IsZero) return;
-        foreach (var (item, adds) in _addsByItem)
+        if (!(past & _plainPutsByKey.GetValueOrDefault(key)).IsZero) return;
+        foreach (var (item, adds) in AddsOf(key))
         {
             var survivingAdds = adds & past & ~canceledAdds;
             var belongsInCart = !survivingAdds.IsZero;
@@ -119,9 +126,12 @@ internal sealed class PutLedger
     /// <param name="key">The key whose puts count; all keys by default.</param>
     public IEnumerable<Entry> FindMissingPuts(IEnumerable<DataVersion> versions, string? key = null)
     {
-        var (past, _) = MergeHistories(versions);
+        var pastByKey = versions.Where(version => _entriesByName.ContainsKey(version.Put))
+            .GroupBy(version => this[version.Put].Put.Key)
+            .ToDictionary(group => group.Key, group => MergeHistories(group.Key, group).Past);
         var entries = key is null ? _entries : EntriesOf(key);
-        return entries.Where(entry => entry.IsAcknowledged && (entry.OwnBit & past).IsZero);
+        return entries.Where(entry =>
+            entry.IsAcknowledged && (entry.OwnBit & pastByKey.GetValueOrDefault(entry.Put.Key)).IsZero);
     }
 
     /// <summary>Whether a version's writer knew of the other, or both are the same put.</summary>
@@ -143,7 +153,7 @@ internal sealed class PutLedger
         return null;
     }
 
-    private (BigInteger Past, BigInteger Canceled) MergeHistories(IEnumerable<DataVersion> versions)
+    private (BigInteger Past, BigInteger Canceled) MergeHistories(string key, IEnumerable<DataVersion> versions)
     {
         var past = BigInteger.Zero;
         var canceledAdds = BigInteger.Zero;
@@ -151,7 +161,7 @@ internal sealed class PutLedger
         foreach (var version in versions)
         {
             // A put that did not come from a DynamoClient has no entry.
-            if (!_entriesByName.TryGetValue(version.Put, out var entry)) continue;
+            if (!_entriesByName.TryGetValue(version.Put, out var entry) || entry.Put.Key != key) continue;
             past |= entry.Past;
             canceledAdds |= entry.Canceled;
         }
@@ -159,7 +169,7 @@ internal sealed class PutLedger
         return (past, canceledAdds);
     }
 
-    /// <summary>One put. A set of puts is a number with one bit for each.</summary>
+    /// <summary>One put. A set of one key's puts is a number with one bit for each.</summary>
     /// <param name="Put">Its request.</param>
     /// <param name="Change">Its change to the cart; null for a plain put.</param>
     /// <param name="ReplacedVersions">The versions that it replaces.</param>

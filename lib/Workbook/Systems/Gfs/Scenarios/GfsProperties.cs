@@ -185,7 +185,7 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel mod
         if (!_snapshotTimeByFile.TryGetValue(file, out var snapshotTime)) return null;
 
         // The snapshot itself counts as one change.
-        var hasOtherChanges = _changedFiles.Count(name => name == file) > 1;
+        var hasOtherChanges = _changedFiles.Where(name => name == file).Skip(1).Any();
         if (hasOtherChanges) return null;
 
         return records.FirstOrDefault(record => _appendTimeById.GetValueOrDefault(record.Id) >= snapshotTime);

@@ -14,6 +14,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
     private const string DataPath = "/data";
     private const int TurnCount = 300;
     private const int RegionSize = 24;
+    private const int AppendsPerLog = 100;
 
     // Most writes and appends go to /ab, so that it grows. Most deletions and snapshots go to /a.
     // One name is a prefix of the other, to test that the master keeps them apart. An item that a
@@ -24,6 +25,8 @@ internal sealed class GfsWorkload(GfsCluster gfs)
 
     private int _snapshotCount;
     private int _regionCount;
+    private int _loadAppendCount;
+    private string _loadLog = LogPath;
 
     /// <summary>Appends once more, and reads the file from each server.</summary>
     public ClientOperation CreateLastCheck(string path) => CreateOperation(
@@ -31,17 +34,11 @@ internal sealed class GfsWorkload(GfsCluster gfs)
 
     /// <summary>The operations of every cluster.</summary>
     public static IEnumerable<ClientOperation> ListBasicOperations(NodeId name) =>
-    [
-        CreateOperation(name, $"append to {LogPath}", async client => DescribeReply(await client.Append(LogPath))),
-        CreateOperation(name, $"snapshot {LogPath} as {CopyPath}", async client =>
-        {
-            // An older snapshot may exist.
-            await client.SendOrder(new Delete(CopyPath));
-            return DescribeReply(await client.SendOrder(new Snapshot(LogPath, CopyPath)));
-        }),
-        CreateRead(name, LogPath),
-        CreateRead(name, CopyPath),
-    ];
+        ListLogOperations(name, () => LogPath, client => client.Append(LogPath));
+
+    /// <summary>The same for a load. A read takes the whole log, so the load rotates it.</summary>
+    public IEnumerable<ClientOperation> ListLoadOperations(NodeId name) =>
+        ListLogOperations(name, () => _loadLog, AppendAndRotate);
 
     /// <summary>The operations of the hard scenario in a run with faults.</summary>
     public IEnumerable<ClientOperation> ListAllOperations(NodeId name) =>
@@ -71,6 +68,20 @@ internal sealed class GfsWorkload(GfsCluster gfs)
             gfs.Run.Eventually(Property.Answered, gfs.Run.DescribeUnanswered, 1.Minutes()).RunToDeadlines();
         }
     }
+
+    private static IEnumerable<ClientOperation> ListLogOperations(
+        NodeId name, Func<string> getLog, Func<GfsClient, Task<Message>> append) =>
+    [
+        CreateOperation(name, $"append to {LogPath}", async client => DescribeReply(await append(client))),
+        CreateOperation(name, $"snapshot {LogPath} as {CopyPath}", async client =>
+        {
+            // An older snapshot may exist.
+            await client.SendOrder(new Delete(CopyPath));
+            return DescribeReply(await client.SendOrder(new Snapshot(getLog(), CopyPath)));
+        }),
+        CreateRead(name, LogPath) with { Do = client => ReadWithRetries((GfsClient)client, getLog()) },
+        CreateRead(name, CopyPath),
+    ];
 
     private static IEnumerable<ClientOperation> ListRecordOperations(NodeId name) =>
     [
@@ -121,6 +132,16 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         if (client.ScriptRandom.Chance(0.5)) await client.SendOrder(new Delete(target));
         var source = client.ScriptRandom.Pick([LogPath, .. MutationTargets, .. MutationTargets]);
         return await client.SendOrder(new Snapshot(source, target));
+    }
+
+    /// <summary>The other operations move on to a new log only once it has a record.</summary>
+    private async Task<Message> AppendAndRotate(GfsClient client)
+    {
+        var number = _loadAppendCount++ / AppendsPerLog + 1;
+        var log = number == 1 ? LogPath : $"{LogPath}{number}";
+        var reply = await client.Append(log);
+        if (reply is Written) _loadLog = log;
+        return reply;
     }
 
     private static async Task<string> AppendFiveRecords(GfsClient client)
