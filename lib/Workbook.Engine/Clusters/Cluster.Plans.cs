@@ -6,7 +6,7 @@ namespace Workbook.Clusters;
 public abstract partial class Cluster<TSelf>
 {
     /// <summary>Plans a move, such as a fault. Every wait outlasts it.</summary>
-    /// <example><c>store.At(3.Seconds(), () => store.Isolate("s1")).At(5.Seconds(), () => store.Heal())</c></example>
+    /// <example><c>store.At(3.Seconds(), () => store.Isolate("s1"))</c></example>
     /// <param name="time">The virtual time, counted from the start of the run.</param>
     /// <param name="move">A move that does not wait.</param>
     /// <exception cref="ArgumentException">That time has passed.</exception>
@@ -16,7 +16,9 @@ public abstract partial class Cluster<TSelf>
     /// Repeats a move, such as a fault, until <see cref="Quiesce"/> ends all faults. Other waits go
     /// on while it repeats, but they don't wait for its next turn.
     /// </summary>
-    /// <example><c>raft.Every(5.Seconds(), () => raft.Crash(raft.Leader, downFor: 2.Seconds()))</c></example>
+    /// <example>
+    /// <c>raft.Every(5.Seconds(), () => raft.Crash(raft.Leader, downFor: 2.Seconds()))</c>
+    /// </example>
     /// <param name="interval">The time until the first move, and between two moves.</param>
     /// <param name="move">A move that does not wait.</param>
     /// <exception cref="ArgumentException">The interval is 0 or less, or above a year.</exception>
@@ -32,7 +34,9 @@ public abstract partial class Cluster<TSelf>
     /// Nothing happens if it is down already, or if it is null, as a leader is during an election.
     /// </param>
     /// <param name="downFor">The time until the restart; 0 or more.</param>
-    /// <exception cref="ArgumentException">There is no such node, or the time is below 0.</exception>
+    /// <exception cref="ArgumentException">
+    /// There is no such node, or the time is below 0.
+    /// </exception>
     public TSelf Crash(NodeId? node, TimeSpan downFor)
     {
         if (downFor < TimeSpan.Zero) throw new ArgumentException("A restart can't be in the past: give 0 or more.");

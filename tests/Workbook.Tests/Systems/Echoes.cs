@@ -3,7 +3,9 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Systems;
 
-/// <summary>A reader's own protocol: one server that repeats what it hears, 10 ms from its clients.</summary>
+/// <summary>
+/// A reader's own protocol: one server that repeats what it hears, 10 ms from its clients.
+/// </summary>
 internal sealed class Echoes : Cluster<Echoes>
 {
     public Echoes(int clients)

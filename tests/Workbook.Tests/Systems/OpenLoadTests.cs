@@ -45,6 +45,8 @@ public sealed class OpenLoadTests
         Assert.InRange(report.Between(0.Seconds(), 1.Seconds()).Median, 1.Seconds(), 2.Seconds());
         Assert.InRange(report.ShareWithin(100.Milliseconds()), 0, 0.01);
         Assert.Contains("at least", $"{report}", StringComparison.Ordinal);
+        Assert.Contains("never done", report.ToMimeBundle().Html, StringComparison.Ordinal);
+        Assert.Contains("wb-figure", LoadReport.Compare(("a", report), ("b", report)).ToMimeBundle().Html!);
     }
 
     [Fact]

@@ -40,14 +40,22 @@ public sealed class LoadComparison : IDisplay
         if (report.Count + report.StillOpen > 0)
             yield return ("slowest request", bound + Words.RoundTime(report.Slowest));
         yield return ("longest time without an answer", Words.RoundTime(report.LongestSilence));
+        var costs = report.Costs;
+        if (costs is not null)
+        {
+            yield return ("messages per request", Words.Number(Math.Round(costs.MessagesPerRequest, 1)));
+            yield return ("retries", Words.Number(costs.Retries));
+            yield return ("aborts", Words.Number(costs.Aborts));
+        }
+
         if (report.Failures is { } failures) yield return ("requests not done", $"{failures} of {report.Offered}");
-        if (report.Offer is not null) yield return ("still open at the end", Words.Number(report.StillOpen));
-        if (report.Costs is not { } costs) yield break;
-        if (report.Offer is not null) yield return ("longest queue for a client", Words.Number(costs.LongestQueue));
-        yield return ("messages per request", Words.Number(Math.Round(costs.MessagesPerRequest, 1)));
-        yield return ("retries", Words.Number(costs.Retries));
-        yield return ("aborts", Words.Number(costs.Aborts));
-        if (costs.BusiestServer is not { } server) yield break;
+        if (report.Offer is not null)
+        {
+            yield return ("of those, still open", Words.Number(report.StillOpen));
+            if (costs is not null) yield return ("longest queue for a client", Words.Number(costs.LongestQueue));
+        }
+
+        if (costs?.BusiestServer is not { } server) yield break;
         yield return ("busiest server", server.Name);
         yield return ("its share of the servers' messages", FormatShare(costs.BusiestShare));
         if (report.UtilizationOf(server) is > 0 and var share) yield return ("its busy time", FormatShare(share));

@@ -69,7 +69,9 @@ internal sealed class LoadDriver : IDisposable
         }
     }
 
-    /// <summary>Makes one request, as part of the client's own code, and records its outcome.</summary>
+    /// <summary>
+    /// Makes one request, as part of the client's own code, and records its outcome.
+    /// </summary>
     public async Task Perform(Process client, ClientOperation operation, Instant dueAt)
     {
         var node = _run[client.Self];
@@ -78,7 +80,7 @@ internal sealed class LoadDriver : IDisposable
         node.HasLastRequestFailed = false;
         await operation.Do(client);
 
-        // A request that ends after its client's crash or after the report has been counted already.
+        // The report already counts a request whose client has crashed, or that was left open.
         if (node.Process != client || _isDisposed) return;
         retries?.EndRequest(client);
         HasTakenTime |= _run.Now > dueAt;
@@ -106,7 +108,9 @@ internal sealed class LoadDriver : IDisposable
             BusiestShare: (double)busiest.Value / Math.Max(1, _receivedByServer.Values.Sum()));
     }
 
-    /// <summary>The report of a closed load. Requests that crashes have prevented count as failed.</summary>
+    /// <summary>
+    /// The report of a closed load. Requests that crashes have prevented count as failed.
+    /// </summary>
     public LoadReport CreateReport()
     {
         var costs = CountCosts();

@@ -28,8 +28,12 @@ internal sealed class OpenLoad : IDisposable
     private int _delayedCount;
     private int _longestQueue;
 
-    /// <param name="requestsPerClient">The number of requests that one client may have open.</param>
-    /// <param name="canTakeRequest">Whether a client that is up and has room should get one now.</param>
+    /// <param name="requestsPerClient">
+    /// The number of requests that one client may have open.
+    /// </param>
+    /// <param name="canTakeRequest">
+    /// Whether a client that is up and has room should get one now.
+    /// </param>
     public OpenLoad(Simulation run, LoadDriver driver, int requestsPerClient, Func<NodeId, bool> canTakeRequest)
     {
         _run = run;
@@ -42,7 +46,9 @@ internal sealed class OpenLoad : IDisposable
         run.Crashed += FailRequestsOf;
     }
 
-    /// <param name="gracePeriod">The longest wait for the last answers, after the load's end.</param>
+    /// <param name="gracePeriod">
+    /// The longest wait for the last answers, after the load's end.
+    /// </param>
     public LoadReport Offer(double rate, TimeSpan during, TimeSpan gracePeriod)
     {
         using var progress = LongWork.ShowProgress(() => $"{_driver.EndedCount:N0} requests");

@@ -72,7 +72,9 @@ internal sealed class FaultLog(Simulation run)
         });
     }
 
-    /// <summary>Ends all repetitions. Waits then outlast what their last moves have planned.</summary>
+    /// <summary>
+    /// Ends all repetitions. Waits then outlast what their last moves have planned.
+    /// </summary>
     public void StopRepetitions()
     {
         _stopCount++;

@@ -35,15 +35,20 @@ internal static class LatencyChart
         _ => (TimeSpan.FromSeconds(1), "s"),
     };
 
-    /// <summary>The line of a load at a rate stays below 100 % if some requests were never done.</summary>
+    /// <summary>
+    /// The line of a load at a rate stays below 100 % if some requests were never done.
+    /// </summary>
     private static IEnumerable<(double X, double Y)> ListPoints(LoadReport report, TimeSpan unit)
     {
-        var latencies = LoadReport.SortLatencies(report.Requests.Where(request => request.IsAnswered));
-        var total = report.Offer is null ? latencies.Count : report.Offered;
+        var latencies = report.Latencies;
         var pointCount = Math.Min(MaxPoints, latencies.Count);
         return Enumerable.Range(1, pointCount)
             .Select(point => point * latencies.Count / pointCount)
-            .Select(count => (X: latencies[count - 1] / unit, Y: Math.Round(100.0 * count / total, 1)))
+            .Select(count => (X: latencies[count - 1] / unit, Y: Math.Round(PercentDone(count), 1)))
             .Prepend((latencies[0] / unit, 0));
+
+        double PercentDone(int count) => report.OfferedRate is null
+            ? 100.0 * count / latencies.Count
+            : 100 * report.ShareWithin(latencies[count - 1]);
     }
 }

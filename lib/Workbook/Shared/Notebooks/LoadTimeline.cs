@@ -1,12 +1,13 @@
 using Plotly.NET.CSharp;
-using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Draw;
 using GenericChart = Plotly.NET.GenericChart;
 
 namespace Workbook.Notebooks;
 
-/// <summary>A load at a rate over time: its latency above its throughput, with the faults shaded.</summary>
+/// <summary>
+/// A load at a rate over time: its latency above its throughput, with the faults shaded.
+/// </summary>
 internal static class LoadTimeline
 {
     // With fewer requests in an interval, the lines would show mostly the chance of the arrivals.
@@ -23,20 +24,19 @@ internal static class LoadTimeline
         var intervals = Split(report)
             .Select(part => (X: (part.Start + part.Length / 2) / timeUnit, Part: part))
             .ToList();
-        var busyIntervals = intervals.FindAll(interval => interval.Part.Failures < interval.Part.Offered);
-        var end = report.Start + report.Length;
-        double[] timeRange = [report.Start / timeUnit, end / timeUnit];
+        var busyIntervals = intervals.FindAll(interval => interval.Part.Count > 0);
+        double[] timeRange = [report.Start / timeUnit, (report.Start + report.Length) / timeUnit];
 
         List<GenericChart> lines =
         [
             DrawLatency("median", part => part.Median),
             DrawLatency("slowest", part => part.Slowest),
             DrawRate("done", intervals.Select(interval => (interval.X, interval.Part.Rate))),
-            DrawRate("offered", timeRange.Select(time => (time, report.Offer!.Rate)))
+            DrawRate("offered", timeRange.Select(time => (time, report.OfferedRate!.Value)))
                 .WithTraceStyle(new { line = new { dash = "dash", color = "gray" } }),
         ];
-        if (report.Failures > report.StillOpen)
-            lines.Add(DrawRate("failed", intervals.Select(interval => (interval.X, FailureRateOf(interval.Part)))));
+        if (report.Failures > 0)
+            lines.Add(DrawRate("never done", intervals.Select(interval => (interval.X, FailureRateOf(interval.Part)))));
 
         var chart = Chart.Combine(lines)
             .WithTitle("Latency and throughput")
@@ -47,7 +47,7 @@ internal static class LoadTimeline
                 yaxis = new { domain = new[] { 0.54, 1 }, rangemode = "tozero" },
                 yaxis2 = new { domain = new[] { 0, 0.46 }, rangemode = "tozero", title = new { text = "requests/s" } },
             });
-        return ForeignChart.Of(FaultBands.Draw(chart, [.. CutFaults(report)], report.Length, timeUnit))!;
+        return ForeignChart.Of(FaultBands.Draw(chart, report.Faults, report.Length, timeUnit))!;
 
         GenericChart DrawLatency(string name, Func<LoadReport, TimeSpan> latencyOf) =>
             Chart.Line(busyIntervals.Select(interval => (interval.X, latencyOf(interval.Part) / latencyUnit)), name);
@@ -56,8 +56,7 @@ internal static class LoadTimeline
     private static GenericChart DrawRate(string name, IEnumerable<(double X, double Y)> points) =>
         Chart.Line(points, name).WithTraceStyle(new { yaxis = "y2" });
 
-    private static double FailureRateOf(LoadReport part) =>
-        (part.Offered - part.Count - part.StillOpen) / part.Length.TotalSeconds;
+    private static double FailureRateOf(LoadReport part) => (part.Offered - part.Count) / part.Length.TotalSeconds;
 
     private static IEnumerable<LoadReport> Split(LoadReport report)
     {
@@ -67,17 +66,5 @@ internal static class LoadTimeline
             .Distinct()
             .ToList();
         return borders.Zip(borders.Skip(1), report.Between);
-    }
-
-    private static IEnumerable<FaultPeriod> CutFaults(LoadReport report)
-    {
-        var end = report.Start + report.Length;
-        return report.Offer!.Faults
-            .Where(fault => fault.From < end && (fault.To > report.Start || fault.From == report.Start))
-            .Select(fault => fault with
-            {
-                From = fault.From > report.Start ? fault.From : report.Start,
-                To = fault.To < end ? fault.To : end,
-            });
     }
 }
