@@ -71,8 +71,9 @@ public sealed record Schedule
     /// <summary>
     /// Whether the library's own processes send copies, as an edited system does. A liar tells a
     /// copy from its original, so only then can a run be compared with that of an edited system.
+    /// The schedule's text leaves it out.
     /// </summary>
-    internal bool CopiesMessages { get; init; }
+    public bool CopiesMessages { get; init; }
 
     internal PriorityRule? Priority { get; init; }
 
