@@ -12,6 +12,9 @@ switch (args)
     case ["explore"]:
         ExploreBenchmark.Run();
         return 0;
+    case ["sweep"]:
+        SweepBenchmark.Run();
+        return 0;
     case ["scale", .. var names]:
         new ScaleBenchmark(names).Run();
         return 0;
@@ -25,6 +28,7 @@ switch (args)
     case ["chain", .. var rest]:
         return ChainBenchmark.Run(rest);
     default:
-        Console.Error.WriteLine("Name a benchmark after `--`: table, page, fork, scale, soak, explore, live or chain.");
+        Console.Error.WriteLine(
+            "Name a benchmark after `--`: table, page, fork, sweep, scale, soak, explore, live or chain.");
         return 2;
 }

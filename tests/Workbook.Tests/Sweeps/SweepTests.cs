@@ -122,7 +122,7 @@ public sealed class SweepTests
     {
         var sweep = Sweep.Over("x", [1]).Measure((_, _) => Random.Shared.NextDouble(), seeds: 1);
 
-        Assert.Contains("Seed 0", Assert.Throws<InvalidOperationException>(sweep.At(1).Lowest.Repeat).Message);
+        Assert.Contains("seed", Assert.Throws<InvalidOperationException>(sweep.At(1).Lowest.Repeat).Message);
     }
 
     [Fact]

@@ -22,9 +22,9 @@ internal sealed record TimeUnit(string Name, double Seconds)
         [new("µs", 1e-6), new("ms", 1e-3), new("s", 1), new("min", 60), new("hours", 3600), new("days", 86_400)];
 
     /// <summary>The unit that the title names; or else one that keeps the numbers short.</summary>
-    public static TimeUnit Choose(AxisTitle title, IEnumerable<TimeSpan> times)
+    public static TimeUnit Choose(AxisTitle title, IEnumerable<double> seconds)
     {
-        var longest = times.Select(time => time.Duration().TotalSeconds).DefaultIfEmpty().Max();
+        var longest = seconds.Select(Math.Abs).DefaultIfEmpty().Max();
         return Array.Find(All, unit => unit.Name == title.Unit)
             ?? All.LastOrDefault(unit => longest >= 2 * unit.Seconds, All[0]);
     }

@@ -20,7 +20,8 @@ internal sealed class Parameter<T>
             throw new ArgumentException($"A value of “{name}” is listed twice: remove one.");
 
         var title = AxisTitle.Parse(name);
-        if (Values is IReadOnlyList<TimeSpan> times) _timeUnit = TimeUnit.Choose(title, times);
+        if (Values is IReadOnlyList<TimeSpan> times)
+            _timeUnit = TimeUnit.Choose(title, times.Select(time => time.TotalSeconds));
         Title = _timeUnit?.AddTo(title) ?? title;
     }
 
