@@ -8,7 +8,7 @@ public static partial class Explore
     /// <summary>
     /// Like <see cref="Measure"/>, with the guards of <see cref="Runs"/>. A call that throws is kept
     /// as a failure, and every call can be repeated. The function's simulations record no traces,
-    /// unless it asks for one or reads one.
+    /// unless it reads one.
     /// </summary>
     /// <param name="count">The number of calls; 1 or more.</param>
     /// <param name="measure">Gets 0, 1, 2… Its results must be equal if their contents are.</param>
@@ -36,7 +36,7 @@ public static partial class Explore
         {
             if (!needsTraces)
             {
-                var untraced = CreateScope(asked => asked ?? TraceLimit.Off);
+                var untraced = CreateScope(TraceLimit.Off);
                 var run = MeasuredRun<T>.Play(() => measure(number), untraced, out error);
                 var mayLackTrace = error is not (null or SimulationException or TimeoutException);
                 if (!untraced.IsTraceMissed && !mayLackTrace) return run;
@@ -45,11 +45,10 @@ public static partial class Explore
                 if (error is null) needsTraces = true;
             }
 
-            return MeasuredRun<T>.Play(() => measure(number), CreateScope(asked => asked), out error);
+            return MeasuredRun<T>.Play(() => measure(number), CreateScope(limit: null), out error);
         }
 
-        TraceScope CreateScope(Func<TraceLimit?, TraceLimit?> choose) =>
-            new(choose) { OnRunCreated = run => globals.WatchClassesOf(run) };
+        TraceScope CreateScope(TraceLimit? limit) => new(limit) { OnRunCreated = run => globals.WatchClassesOf(run) };
 
         static void ThrowIfChanged(string? change)
         {

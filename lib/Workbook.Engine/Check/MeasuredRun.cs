@@ -27,7 +27,7 @@ public sealed class MeasuredRun<T>
     /// <exception cref="InvalidOperationException">The result differs, or there is no simulation.</exception>
     public Simulation Repeat()
     {
-        var scope = new TraceScope(_ => TraceLimit.Unlimited);
+        var scope = new TraceScope(TraceLimit.Unlimited);
         var second = Play(_measure, scope, out _);
         if (!Equals(Value, second.Value) || (Failure is null) != (second.Failure is null))
         {

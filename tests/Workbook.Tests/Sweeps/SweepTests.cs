@@ -81,7 +81,7 @@ public sealed class SweepTests
         Assert.Equal("out of luck", sweep.At(2).Lowest.Failure);
         Assert.Contains("never", sweep.At(2).Runs[2].Failure);
         Assert.NotEmpty(sweep.At(2).Runs[1].Repeat().Trace.Records);
-        Assert.Contains("4 of 12 runs", $"{Figure(sweep)["layout"]!["annotations"]}");
+        Assert.Contains("4 of 12 runs", sweep.ToMimeBundle().Plain);
         Assert.Contains("4 of 12 runs", $"{sweep}");
         Assert.Contains(Figure(sweep)["data"]!.AsArray(), trace => $"{trace!["text"]?[0]}".StartsWith("4 of 6"));
 

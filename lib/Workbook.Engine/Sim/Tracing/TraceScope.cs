@@ -4,8 +4,8 @@ namespace Workbook.Sim;
 /// Decides on the traces of the runs that a function creates, although that function gets only a
 /// seed and returns only a number.
 /// </summary>
-/// <param name="choose">Gets the limit that the function has asked for, or null.</param>
-internal sealed class TraceScope(Func<TraceLimit?, TraceLimit?> choose)
+/// <param name="limit">The limit for all those runs; null leaves each its own.</param>
+internal sealed class TraceScope(TraceLimit? limit)
 {
     [field: ThreadStatic]
     public static TraceScope? Current { get; private set; }
@@ -39,9 +39,8 @@ internal sealed class TraceScope(Func<TraceLimit?, TraceLimit?> choose)
     {
         LastRun = run;
         OnRunCreated?.Invoke(run);
-        var limit = choose(schedule.Trace);
         var isSwitchedOff = limit == TraceLimit.Off && schedule.Trace != limit;
         onTraceRead = isSwitchedOff ? () => IsTraceMissed = true : null;
-        return schedule with { Trace = limit };
+        return schedule with { Trace = limit ?? schedule.Trace };
     }
 }

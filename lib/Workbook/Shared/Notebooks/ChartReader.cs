@@ -74,6 +74,11 @@ internal sealed partial class ChartReader(JsonNode? chart)
         return new(ReadName(trace), shape, keyAxis, valueAxis, points);
     }
 
+    /// <summary>The words above the plot's right corner, which say what it leaves out.</summary>
+    public IEnumerable<string> ListRemarks() => ListVisible(Layout["annotations"])
+        .Where(note => $"{note["xref"]} {note["x"]} {note["yref"]} {note["y"]}" == "paper 1 paper 1")
+        .Select(note => ToPlainText($"{note["text"]}"));
+
     /// <summary>The named ranges of the x axis. A mark at one place has no width.</summary>
     public IEnumerable<(double Start, double End, string Name)> ListBands()
     {

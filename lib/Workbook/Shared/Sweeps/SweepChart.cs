@@ -30,7 +30,7 @@ internal sealed class SweepChart<TX, TSeries>(Parameter<TX> x, Parameter<TSeries
             : Chart.Grid([.. panels.Select(DrawPanel)], nRows: panels.Count, nCols: 1);
 
         List<string> notes = [];
-        if (seeds > 1) notes.Add($"Medians of {Words.Number(seeds)} seeds, and their middle 80 %");
+        if (seeds > 1) notes.Add($"Medians of {Words.Number(seeds)} seeds, and their middle 80 %.");
         if (failures is not null) notes.AddRange(Words.Wrap(Words.Cut(failures, MaxFailureLength), LettersPerLine));
         if (notes.Count > 0) chart = chart.WithCornerNote(string.Join("<br>", notes.Select(ChartText.Escape)));
 
