@@ -17,26 +17,41 @@ internal static class TupleNames
         // The search for the type binds the cell again, which most values needn't pay for.
         if (value is not (ITuple or IEnumerable) || !$"{value.GetType()}".Contains(nameof(ValueTuple))) return value;
         if (FinalValue.FindIn(cell) is not [var expression]) return value;
-        return Restore(value, cell.GetSemanticModel(expression.SyntaxTree).GetTypeInfo(expression).Type);
+
+        var type = cell.GetSemanticModel(expression.SyntaxTree).GetTypeInfo(expression).Type;
+        var columns = ListNamedElements(TypeArguments.FindItemType(type));
+        return value is IEnumerable rows && columns.Count > 0 && columns.All(column => IsScalar(column.Type))
+            ? TupleTable.Of([.. columns.Select(column => column.Name)], rows.Cast<ITuple?>())
+            : Restore(value, type);
     }
 
     private static object? Restore(object? value, ITypeSymbol? type)
     {
-        if (value is ITuple tuple && HasNames(type))
+        if (value is ITuple tuple && ListNamedElements(type) is [_, ..] elements)
         {
             IDictionary<string, object?> members = new ExpandoObject();
-            foreach (var (index, element) in ((INamedTypeSymbol)type!).TupleElements.Index())
+            foreach (var (index, element) in elements.Index())
                 members[element.Name] = Restore(tuple[index], element.Type);
             return members;
         }
 
         var itemType = TypeArguments.FindItemType(type);
-        return value is IEnumerable items && HasNames(itemType)
+        return value is IEnumerable items && ListNamedElements(itemType).Count > 0
             ? items.Cast<object?>().Select(item => Restore(item, itemType))
             : value;
     }
 
-    private static bool HasNames(ITypeSymbol? type) =>
-        type is INamedTypeSymbol { IsTupleType: true } tuple
-        && tuple.TupleElements.Any(element => !element.Name.StartsWith("Item", StringComparison.Ordinal));
+    /// <summary>A tuple's elements; none if it has no names, or is no tuple.</summary>
+    private static IReadOnlyList<IFieldSymbol> ListNamedElements(ITypeSymbol? type) =>
+        type is INamedTypeSymbol { IsTupleType: true, TupleElements: var elements }
+        && elements.Any(element => element.Name != element.CorrespondingTupleField?.Name)
+            ? elements
+            : [];
+
+    private static bool IsScalar(ITypeSymbol type) => type switch
+    {
+        INamedTypeSymbol { Name: nameof(Nullable), TypeArguments: [var inner] } => IsScalar(inner),
+        { TypeKind: TypeKind.Enum } or { Name: nameof(TimeSpan) } => true,
+        _ => type.SpecialType is >= SpecialType.System_Boolean and <= SpecialType.System_String,
+    };
 }

@@ -89,7 +89,7 @@ public sealed class SweepTests
         {
             if (x == 1) return seed;
             if (seed == 0) throw new InvalidDataException("out of luck");
-            if (seed == 1) new KeyValueCluster(seed: seed).Crash("s1").Crash("s2").Put("x", "1");
+            if (seed == 1) new KeyValueCluster(servers: 3, seed: seed).Crash("s1").Crash("s2").Put("x", "1");
             if (seed == 2) new RaftCluster(3, seed).Run.Always("never", () => false).RunFor(1.Seconds());
             return seed == 3 ? double.NaN : seed;
         }

@@ -35,9 +35,10 @@ internal sealed class SweepChart<TX, TSeries>(Parameter<TX> x, Parameter<TSeries
         if (notes.Count > 0) chart = chart.WithCornerNote(string.Join("<br>", notes.Select(ChartText.Escape)));
 
         var margin = new { l = 56, r = 16, t = 52 + LineHeight * notes.Count, b = 72 };
+        var height = margin.t + 2 * margin.b + PanelHeight * panels.Count;
         var quantities = Words.Capitalize(Words.List(panels.Select(panel => panel.Key.Name)));
         return chart.WithTitle(ChartText.Escape($"{quantities}, by {x.Title.Name}"))
-            .WithLayoutStyle(new { margin, height = margin.t + 2 * margin.b + PanelHeight * panels.Count });
+            .WithLayoutStyle(new { margin, height, scattermode = IsNumeric ? "overlay" : "group" });
     }
 
     private GenericChart DrawPanel(IGrouping<AxisTitle, SweepRow<TX, TSeries>> rows, int index)
