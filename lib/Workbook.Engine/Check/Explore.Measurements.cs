@@ -14,13 +14,13 @@ public static partial class Explore
     /// <param name="measure">Gets 0, 1, 2… Its results must be equal if their contents are.</param>
     /// <param name="original">Your caller's function, if <paramref name="measure"/> only wraps it.</param>
     /// <exception cref="InvalidOperationException">
-    /// The calls change a static field or a notebook's variable, or all of them throw.
+    /// The calls change a static field or a variable that they share, or all of them throw.
     /// </exception>
     public static IReadOnlyList<MeasuredRun<T>> MeasureRuns<T>(
         int count, Func<int, T> measure, Delegate? original = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
-        var globals = new GlobalState(original ?? measure);
+        var globals = new GlobalState(original ?? measure, watchesLocals: true);
         var needsTraces = false;
 
         // The first call is alone, so that a change is found before the cores fight over it.

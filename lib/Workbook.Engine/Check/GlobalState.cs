@@ -35,11 +35,12 @@ internal sealed class GlobalState
     /// <summary>The owner is the cell of a variable, and null for a static field.</summary>
     private sealed record WatchedField(FieldInfo Field, object? Owner, List<object?> Snapshot);
 
-    public GlobalState(Delegate script)
+    /// <param name="watchesLocals">Also watches the local variables that the script has captured.</param>
+    public GlobalState(Delegate script, bool watchesLocals = false)
     {
         foreach (var (field, owner) in CompiledCode.FindVariables(script))
         {
-            if (IsGlobal(field)) WatchField(field, owner);
+            if (IsGlobal(field) || (watchesLocals && IsLocal(field))) WatchField(field, owner);
         }
     }
 
@@ -62,6 +63,9 @@ internal sealed class GlobalState
         if (_changedField is not { DeclaringType: { } type }) return null;
 
         var name = StoredShape.SourceNameOf(_changedField);
+        if (IsLocal(_changedField))
+            return $"The runs change the variable “{name}”, which they all share. Declare it inside their function.";
+
         return CompiledCode.IsCell(type)
             ? $"The runs change the notebook's variable “{name}”, which they all share. Declare it inside the check."
             : $"The runs change the static field “{name}” of {type.Name}. All machines share it, and no crash erases "
@@ -77,6 +81,7 @@ internal sealed class GlobalState
         if (_fieldChangedEarlier is not { DeclaringType: { } type }) return null;
 
         var name = StoredShape.SourceNameOf(_fieldChangedEarlier);
+        if (IsLocal(_fieldChangedEarlier)) return $"Earlier runs have changed the variable “{name}”, which they share.";
         if (CompiledCode.IsCell(type))
             return $"An earlier check has changed the notebook's variable “{name}”. {AdviseRerun($"“{name}”")}";
 
@@ -133,6 +138,14 @@ internal sealed class GlobalState
         return field.IsStatic || isCellVariable;
     }
 
+    /// <summary>The compiler's own fields in a closure have a “&lt;” in their names.</summary>
+    private static bool IsLocal(FieldInfo field) => !field.Name.Contains('<')
+        && field.DeclaringType is { } type && CompiledCode.IsGenerated(type) && IsUserType(type);
+
+    /// <summary>.NET's generator keeps its state in nested types.</summary>
+    private static bool IsGenerator(Type type) =>
+        type == typeof(Rng) || (type.DeclaringType ?? type).FullName == "System.Random";
+
     private static bool IsUserType(Type type) =>
         !CodePlace.IsLibraryCode(type) && !CodePlace.IsFrameworkCode(type.Assembly);
 
@@ -168,7 +181,7 @@ internal sealed class GlobalState
         if (part is null or string or Enum) return part;
         var type = part.GetType();
         if (!type.IsValueType) return RuntimeHelpers.GetHashCode(part);
-        return IsUserType(type) || type.IsGenericType || type.DeclaringType == typeof(Random) ? type : part;
+        return IsUserType(type) || type.IsGenericType || IsGenerator(type) ? type : part;
     }
 
     /// <summary>
@@ -191,8 +204,7 @@ internal sealed class GlobalState
     private static IEnumerable<object?> ListMembers(object value, Type type, Module userModule)
     {
         var isGenericStruct = type.IsValueType && type.IsGenericType;
-        var isGenerator = type == typeof(Rng) || (type.DeclaringType ?? type) == typeof(Random);
-        var isOpened = type.Module == userModule || CompiledCode.IsInCell(type) || isGenericStruct || isGenerator;
+        var isOpened = type.Module == userModule || CompiledCode.IsInCell(type) || isGenericStruct || IsGenerator(type);
         if (isOpened || CodePlace.IsLibraryCode(type))
         {
             // Of the library's own objects, such as a cluster, only the simulation counts.

@@ -8,9 +8,14 @@ public abstract partial class Cluster<TSelf>
     /// <summary>Plans a move, such as a fault. Every wait outlasts it.</summary>
     /// <example><c>store.At(3.Seconds(), () => store.Isolate("s1"))</c></example>
     /// <param name="time">The virtual time, counted from the start of the run.</param>
-    /// <param name="move">A move that does not wait.</param>
+    /// <param name="move">A move that does not wait; otherwise it throws.</param>
     /// <exception cref="ArgumentException">That time has passed.</exception>
-    public TSelf At(TimeSpan time, Action move) => ReturnSelf(BootedRun.At(time, move));
+    public TSelf At(TimeSpan time, Action move)
+    {
+        BootedRun.At(time, Run.ForbidWaits(move));
+        Run.FaultLog.Announce(FaultSource.Script, Instant.Start + time);
+        return Self;
+    }
 
     /// <summary>
     /// Repeats a move, such as a fault, until <see cref="Quiesce"/> ends all faults. Other waits go
@@ -20,12 +25,12 @@ public abstract partial class Cluster<TSelf>
     /// <c>raft.Every(5.Seconds(), () => raft.Crash(raft.Leader, downFor: 2.Seconds()))</c>
     /// </example>
     /// <param name="interval">The time until the first move, and between two moves.</param>
-    /// <param name="move">A move that does not wait.</param>
+    /// <param name="move">A move that does not wait; otherwise it throws.</param>
     /// <exception cref="ArgumentException">The interval is 0 or less, or above a year.</exception>
     public TSelf Every(TimeSpan interval, Action move)
     {
         CheckWaits(interval);
-        BootedRun.FaultLog.Repeat(interval, Simulation.RequireSynchronous(move));
+        BootedRun.FaultLog.Repeat(interval, Run.ForbidWaits(move));
         return Self;
     }
 

@@ -96,6 +96,35 @@ public sealed class SweepTests
     }
 
     [Fact]
+    public void A_total_outage_is_a_failed_run_and_no_latency_of_zero()
+    {
+        var sweep = Sweep.Over("crash", [false, true]).Measure((crash, seed) =>
+        {
+            var store = new KeyValueCluster(3, 3, seed, options: new() { RequestTimeout = 200.Milliseconds() });
+            store.RunFor(1.Seconds());
+            if (crash) store.Crash("s1").Crash("s2");
+            return store.Measure(rate: 10, during: 1.Seconds()).Median;
+        }, seeds: 2);
+
+        Assert.Equal([0, 2], sweep.Rows.Select(row => row.Failed));
+    }
+
+    [Fact]
+    public void A_table_tells_close_values_of_a_parameter_apart() => Assert.Matches(
+        @"0\.00001 .*
+.*0\.00002 ", $"{Sweep.Over("loss", [1e-5, 2e-5]).Measure((_, _) => 1, seeds: 1).ToTable()}");
+
+    [Fact]
+    public void All_panels_get_a_logarithmic_axis()
+    {
+        var chart = Sweep.Over("x", [1, 2]).Measure((x, _) => (A: x, B: 100 * x), seeds: 1).WithLogY();
+
+        var layout = JsonNode.Parse(Workbook.Draw.ForeignChart.Of(chart)!.Plotly!)!["layout"]!;
+        Assert.Equal(("log", "log"), ($"{layout["yaxis"]!["type"]}", $"{layout["yaxis2"]!["type"]}"));
+        Assert.Equal("B", $"{layout["yaxis2"]!["title"]!["text"]}");
+    }
+
+    [Fact]
     public void A_function_that_always_throws_gives_no_chart()
     {
         var error = Assert.Throws<InvalidOperationException>(
@@ -112,9 +141,12 @@ public sealed class SweepTests
         AssertRefused(nameof(Seeded.Dice), (_, _) => Seeded.Dice.Next(100));
         AssertRefused(nameof(Unseeded.Coin), (_, _) => Unseeded.Coin.Next(100));
         AssertRefused(nameof(Shared.Raft), (_, _) => (int)Shared.Raft.RunFor(1.Seconds()).Run.Events);
+        var local = 0;
+        AssertRefused(nameof(local), (_, _) => ++local);
 
         static void AssertRefused(string name, Func<int, ulong, int> measure) => Assert.Contains(
-            $"“{name}”", Assert.Throws<InvalidOperationException>(() => Sweep.Over("x", [1]).Measure(measure)).Message);
+            $"“{name}”",
+            Assert.Throws<InvalidOperationException>(() => Sweep.Over("x", [1]).Measure(measure)).Message);
     }
 
     [Fact]
@@ -185,6 +217,7 @@ public sealed class SweepTests
         [
             () => Sweep.Over("x", Array.Empty<int>()),
             () => Sweep.Over("x", [1, 1]),
+            () => Sweep.Over("x", [new RaftCluster()]),
             () => Sweep.Over("x", Enumerable.InfiniteSequence(0, 1)),
             () => Sweep.Over("x", [1]).Measure((_, _) => "fast"),
             () => Sweep.Over("x", [1]).Measure((_, _) => true),

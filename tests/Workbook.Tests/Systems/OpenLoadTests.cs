@@ -26,6 +26,47 @@ public sealed class OpenLoadTests
     }
 
     [Fact]
+    public void A_pause_between_two_requests_is_no_silence()
+    {
+        var report = new Echoes(clients: 5).Measure<Pinger>(Ping, rate: 1, during: 20.Seconds());
+
+        Assert.Equal(RoundTrip, report.LongestSilence);
+    }
+
+    [Fact]
+    public void A_load_that_is_cut_off_has_the_rate_of_its_own_time()
+    {
+        var raft = new RaftCluster(seed: Schedule.FromSeed(1) with { Until = 4.Seconds() });
+
+        Assert.InRange(raft.Measure(rate: 50, during: 20.Seconds()).Rate, 40, 60);
+    }
+
+    [Fact]
+    public void A_planned_move_that_waits_is_refused()
+    {
+        var (once, often) = (new RaftCluster(), new RaftCluster());
+        once.At(1.Seconds(), () => once.RunFor(5.Seconds()));
+        often.Every(1.Seconds(), () => often.Crash("s1").RunFor(1.Seconds()));
+
+        Assert.Contains("can't wait", Assert.ThrowsAny<Exception>(() => once.RunFor(2.Seconds())).Message);
+        Assert.Contains("can't wait", Assert.ThrowsAny<Exception>(() => often.RunFor(3.Seconds())).Message);
+    }
+
+    [Fact]
+    public void A_rate_without_its_name_gets_a_hint() =>
+        Assert.Contains(
+            "rate:", Assert.ThrowsAny<Exception>(() => new RaftCluster().Measure(50, 20.Seconds())).Message);
+
+    [Fact]
+    public void A_customer_of_a_load_has_asked_for_the_seat()
+    {
+        var shop = new Workbook.Seats.SeatCluster();
+        shop.Measure(rate: 20, during: 1.Seconds());
+
+        shop.Play(cluster => cluster.Quiesce()).AssertYes();
+    }
+
+    [Fact]
     public void The_wait_for_a_busy_client_counts_as_latency()
     {
         var report = new Echoes(clients: 1).Measure<Pinger>(Ping, rate: 25, during: 1000.Seconds());

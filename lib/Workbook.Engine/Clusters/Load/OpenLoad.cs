@@ -65,7 +65,9 @@ internal sealed class OpenLoad : IDisposable
 
         ServeUntil(start + during, isDone: () => false);
         ServeUntil(start + during + gracePeriod, isDone: () => _dueTimes.Count == 0 && _openCount == 0);
-        return CreateReport(rate, during);
+
+        // A schedule may cut the run off.
+        return CreateReport(rate, _run.Now < start + during ? _run.Now - start : during);
     }
 
     public void Dispose() => _run.Crashed -= FailRequestsOf;

@@ -96,10 +96,19 @@ public static partial class ChartExtensions
     }
 
     /// <summary>Makes the horizontal axis logarithmic. It has no place for 0 or less.</summary>
-    public static GenericChart WithLogX(this GenericChart chart) => chart.WithAxis("xaxis", new { type = "log" });
+    public static GenericChart WithLogX(this GenericChart chart) => chart.WithLogAxes("xaxis");
 
     /// <summary>Makes the vertical axis logarithmic. It has no place for 0 or less.</summary>
-    public static GenericChart WithLogY(this GenericChart chart) => chart.WithAxis("yaxis", new { type = "log" });
+    public static GenericChart WithLogY(this GenericChart chart) => chart.WithLogAxes("yaxis");
+
+    /// <summary>A chart with several panels has yaxis, yaxis2 and so on.</summary>
+    private static GenericChart WithLogAxes(this GenericChart chart, string firstAxis)
+    {
+        var names = chart.GetLayout().Properties.Keys
+            .Where(name => name.StartsWith(firstAxis, StringComparison.Ordinal));
+        foreach (var name in names.Union([firstAxis]).ToList()) chart = chart.WithAxis(name, new { type = "log" });
+        return chart;
+    }
 
     private static double?[] ToNumbers<T>(IEnumerable<T> values) =>
     [

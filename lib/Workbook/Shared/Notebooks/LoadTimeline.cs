@@ -20,7 +20,7 @@ internal static class LoadTimeline
     {
         var report = comparison.Reports[0].Report;
         var (timeUnit, timeUnitName) = LatencyChart.ChooseUnit(report.Length);
-        var (latencyUnit, latencyUnitName) = LatencyChart.ChooseUnit(report.Slowest);
+        var (latencyUnit, latencyUnitName) = LatencyChart.ChooseUnit(report.Latencies.LastOrDefault());
         var intervals = Split(report)
             .Select(part => (X: (part.Start + part.Length / 2) / timeUnit, Part: part))
             .ToList();

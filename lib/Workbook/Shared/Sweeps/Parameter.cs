@@ -1,5 +1,8 @@
+using System.Globalization;
+using Workbook.Clusters;
 using Workbook.Data;
 using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Sweeps;
 
@@ -18,6 +21,8 @@ internal sealed class Parameter<T>
             throw new ArgumentException($"Give 1 to {Words.Number(MaxValues)} values for “{name}”.");
         if (Values.Distinct().Count() < Values.Count)
             throw new ArgumentException($"A value of “{name}” is listed twice: remove one.");
+        if (Values.Any(value => value is ICluster or Simulation))
+            throw new ArgumentException($"The runs can't share a cluster: give settings as the values of “{name}”.");
 
         var title = AxisTitle.Parse(name);
         if (Values is IReadOnlyList<TimeSpan> times)
@@ -33,8 +38,13 @@ internal sealed class Parameter<T>
     public double? PlaceOf(T value) =>
         Quantity.ToNumber(value) is { } number ? _timeUnit?.Convert(number) ?? number : null;
 
-    /// <summary>A value for a table: its place if it is a time, and otherwise the value itself.</summary>
-    public object? CellOf(T value) => value is TimeSpan ? PlaceOf(value) : value;
+    /// <summary>A value for a table, which shows all digits of a <c>decimal</c>.</summary>
+    public object? CellOf(T value)
+    {
+        if (PlaceOf(value) is not { } place) return value;
+        var digits = place.ToString("0.############", CultureInfo.InvariantCulture);
+        return decimal.TryParse(digits, CultureInfo.InvariantCulture, out var exact) ? exact : (object)place;
+    }
 
     /// <summary>A name speaks for itself, but a number needs the parameter: <c>loss = 5 %</c>.</summary>
     public string Describe(T value)

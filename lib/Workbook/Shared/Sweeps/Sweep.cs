@@ -66,7 +66,7 @@ public sealed class Sweep<TX, TSeries>
     /// <param name="seeds">The runs per point, with seeds 0, 1, 2… A sweep may have a million runs.</param>
     /// <exception cref="ArgumentException">The result is no number, or there are too many runs.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The runs change a variable that they share, or all of them fail.
+    /// The runs change a variable that they share, or all of them throw.
     /// </exception>
     public SweepResult<TX, TSeries> Measure<T>(
         string? quantity, Func<TX, TSeries, ulong, T> measure, int seeds = Sweep.DefaultSeeds) =>

@@ -27,6 +27,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     /// <summary>Each buyer that an answer has named, listed once.</summary>
     private readonly List<NodeId> _namedBuyers = [];
+    private readonly HashSet<NodeId> _askers = [];
 
     /// <summary>Boots the shop, and gives it the time to elect s1.</summary>
     /// <param name="servers">The number of servers, from 1 to 9.</param>
@@ -178,12 +179,13 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     private Violation? FindWrongBuyer() => _namedBuyers switch
     {
         [var first, var second, ..] => new(OneBuyer, $"One answer gives the seat to {first}, and one to {second}."),
-        [var buyer] when LastRequestOf(buyer) is null => new(OneBuyer, $"The seat goes to {buyer}, who never asked."),
+        [var buyer] when !_askers.Contains(buyer) => new(OneBuyer, $"The seat goes to {buyer}, who never asked."),
         _ => null,
     };
 
     private async Task<string> BuySeat(Process customer)
     {
+        _askers.Add(customer.Self);
         var buyer = await ((Customer)customer).Buy();
         if (!_namedBuyers.Contains(buyer)) _namedBuyers.Add(buyer);
         if (buyer != customer.Self) return "sold out";
