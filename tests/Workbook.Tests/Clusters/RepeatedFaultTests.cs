@@ -1,5 +1,4 @@
 using Workbook.Check;
-using Workbook.Clusters;
 using Workbook.KeyValue;
 using Workbook.Raft;
 using Workbook.Sim;

@@ -26,7 +26,7 @@ public sealed partial class FenceTests
         "lib/Workbook.Engine/{Check/Explore,Check/Linearizable/SearchClock,Check/Replays/SourceLines}.cs",
         "lib/Workbook/Systems/{MapReduce,Memcache,Spark,ZooKeeper}/Real/**.cs",
         "lib/Workbook/Systems/{Bitcoin/Formats/HeaderFile,Bitcoin/Mining/MiningRun,Rpc/Lesson/*Process*}.cs",
-        "lib/Workbook/{Labs/Harness/LabRunner,Labs/Reports/FailureFiles,Shared/Data/AllCores,Shared/Data/OutputFolder,Shared/Data/TextInput}.cs",
+        "lib/Workbook/{Labs/Harness/LabRunner,Labs/Reports/FailureFiles,Shared/Data/AllCores,Shared/Data/OutputFolder,Shared/Data/TextInput,Shared/Sweeps/SweepResult}.cs",
         "lib/Workbook/Stages/Channel/*.cs",
         "lib/Workbook/Shared/Data/Datasets.cs",
     ];

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Workbook.Check;
 using Workbook.KeyValue;
 using Workbook.Raft;
 using Workbook.Sim;

@@ -63,7 +63,7 @@ public sealed class OpenLoadTests
         var shop = new Workbook.Seats.SeatCluster();
         shop.Measure(rate: 20, during: 1.Seconds());
 
-        shop.Play(cluster => cluster.Quiesce()).AssertYes();
+        Assert.Null(shop.Play(cluster => cluster.Quiesce()).Violation);
     }
 
     [Fact]
