@@ -12,7 +12,8 @@ public sealed class SweepTests
     {
         var options = new RaftOptions
         {
-            ElectionTimeoutMin = timeout.Milliseconds(), ElectionTimeoutMax = (2 * timeout).Milliseconds(),
+            ElectionTimeoutMin = timeout.Milliseconds(),
+            ElectionTimeoutMax = (2 * timeout).Milliseconds(),
         };
         return new RaftCluster(3, seed, options: options).RunUntilLeader().Run.Now.SinceStart.TotalMilliseconds;
     }
