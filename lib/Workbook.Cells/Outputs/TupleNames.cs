@@ -41,10 +41,13 @@ internal static class TupleNames
             : value;
     }
 
-    /// <summary>A tuple's elements; none if it has no names, or is no tuple.</summary>
+    /// <summary>
+    /// A tuple's elements, if all of them have names. The compiler infers some by chance, as in
+    /// <c>(1, list.Count)</c>.
+    /// </summary>
     private static IReadOnlyList<IFieldSymbol> ListNamedElements(ITypeSymbol? type) =>
         type is INamedTypeSymbol { IsTupleType: true, TupleElements: var elements }
-        && elements.Any(element => element.Name != element.CorrespondingTupleField?.Name)
+        && elements.All(element => element.Name != element.CorrespondingTupleField?.Name)
             ? elements
             : [];
 

@@ -11,7 +11,7 @@ public sealed class TupleNamesTests
 {
     [Theory]
     [InlineData("(ItemCount: 1, Items: 2)", "ItemCount")]
-    [InlineData("(Outer: 1, Pair: (Inner: 2, 3))", "Inner")]
+    [InlineData("(Outer: 1, Pair: (Inner: 2, Other: 3))", "Inner")]
     [InlineData("new[] { (Key: 1, List: new[] { 2 }) }", "Key")]
     [InlineData("new[] { 0.05, 0.3 }.Select(loss => (loss, triple: 3 * loss))", "<td>0.30</td><td>0.90</td>")]
     [InlineData("new[] { (Text: \"<b>\", Count: 1) }", "<td>&lt;b&gt;</td>")]
