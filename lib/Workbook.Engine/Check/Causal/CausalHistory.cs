@@ -9,6 +9,9 @@ namespace Workbook.Check;
 /// <param name="Values">The keys with their values; null where there was none yet.</param>
 public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(string Key, string? Value)> Values)
 {
+    /// <summary>What a key holds before its first put, so that an explanation can name it.</summary>
+    public string? FirstValue { get; init; }
+
     /// <summary><c>c1 put x = 2</c>, <c>c2 read no x</c></summary>
     public override string ToString()
     {
@@ -16,8 +19,8 @@ public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(
         return $"{Session} {verb} {string.Join(", ", Values.Select(DescribeValue))}";
     }
 
-    private static string DescribeValue((string Key, string? Value) pair) =>
-        pair.Value is null ? $"no {pair.Key}" : $"{pair.Key} = {Texts.QuoteIfUnclear(pair.Value)}";
+    private string DescribeValue((string Key, string? Value) pair) =>
+        (pair.Value ?? FirstValue) is { } value ? $"{pair.Key} = {Texts.QuoteIfUnclear(value)}" : $"no {pair.Key}";
 }
 
 /// <summary>

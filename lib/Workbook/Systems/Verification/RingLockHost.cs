@@ -43,6 +43,7 @@ public sealed class RingLockHost : Process
         if (!State.Held || IsAtLimit) return;
         var (next, transfer) = _protocol.Grant(State);
         Persist(next);
+        Note($"gives the lock up after epoch {State.Epoch}");
         BeginTransfer(transfer);
     }
 
@@ -55,9 +56,16 @@ public sealed class RingLockHost : Process
     {
         if (Disk.Read(StateFile) is { } saved) State = Parse(saved);
 
-        // A crash may have come between the last grant and its message.
-        if (State.Held) ScheduleGrant();
-        else if (State.Epoch > 0) BeginTransfer(_protocol.Grant(State).Message);
+        if (State.Held)
+        {
+            Note($"starts with the lock, in epoch {State.Epoch}");
+            ScheduleGrant();
+        }
+        else if (State.Epoch > 0)
+        {
+            // A crash may have come between the last grant and its message.
+            BeginTransfer(_protocol.Grant(State).Message);
+        }
     }
 
     /// <inheritdoc/>

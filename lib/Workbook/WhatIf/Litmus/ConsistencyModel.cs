@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Workbook.Check;
 
 namespace Workbook.Litmus;
@@ -123,23 +122,17 @@ internal abstract class ConsistencyModel(string name, string meaning)
                 .Where(step => step.IsWrite || step.IsGet)
                 .Select(step => ToOperation(step, execution));
             var causality = new CausalHistory(operations).IsCausal();
-            if (causality.Verdict != Verdict.No) return null;
-            return NameFirstValues($"{causality.Headline}: {causality.Reason}", execution.Test);
-        }
-
-        /// <summary>The checker knows no first values, and says “read no x” for them.</summary>
-        private static string NameFirstValues(string reason, LitmusTest test)
-        {
-            foreach (var (key, value) in test.FirstValues)
-                reason = Regex.Replace(reason, $@"read no {Regex.Escape(key)}\b", _ => $"read {key} = {value}");
-            return reason;
+            return causality.Verdict == Verdict.No ? $"{causality.Headline}: {causality.Reason}" : null;
         }
 
         private static CausalOperation ToOperation(LitmusStep step, Execution execution)
         {
             var write = step.IsWrite ? step : execution.WritesSeenBy(step).SingleOrDefault();
             var value = write is null ? null : execution.UniqueValueOf(write);
-            return new(step.Program, step.IsWrite, [(step.Key, value)]);
+            return new(step.Program, step.IsWrite, [(step.Key, value)])
+            {
+                FirstValue = execution.Test.FirstValues.GetValueOrDefault(step.Key),
+            };
         }
     }
 

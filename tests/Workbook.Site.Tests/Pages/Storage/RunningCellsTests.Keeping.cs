@@ -272,7 +272,7 @@ public sealed partial class RunningCellsTests
 
         await Expect(open.Page.Locator(".stray-code pre")).ToContainTextAsync("// mine", Soon);
         await Expect(open.Page.Locator(".oc-program textarea").First).ToHaveValueAsync("put x 7");
-        await Expect(open.Page.Locator(".oc-rule")).ToHaveCountAsync(1);
+        await Expect(open.Page.Locator(".cell:has(.oc-system)").First.Locator(".oc-rule")).ToHaveCountAsync(1);
     }
 
     [Fact]

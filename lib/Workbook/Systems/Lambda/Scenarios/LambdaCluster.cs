@@ -39,7 +39,6 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
     private readonly List<ChunkRead> _reads = [];
     private readonly LambdaRules _rules;
     private readonly HashRing _ring;
-    private readonly TimeSpan _missTime;
     private Violation? _violation;
 
     /// <summary>Boots the machines with empty caches, and uploads the functions.</summary>
@@ -68,7 +67,6 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
         CheckSizes(workers, cacheServers, options);
         CheckWaits(options.OriginLatency, options.StripeTimeout, options.OriginTimeout);
         AllowFor(options.OriginLatency, options.StripeTimeout, options.OriginTimeout);
-        _missTime = options.StripeTimeout + options.OriginLatency;
         _rules = rules ?? LambdaRules.All;
         Workers = [.. Enumerable.Range(1, workers).Select(number => (NodeId)$"w{number}")];
         CacheServers = [.. Enumerable.Range(1, cacheServers).Select(number => (NodeId)$"cache{number}")];
@@ -106,6 +104,9 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
     protected override string ProgressRequirement =>
         "A start needs its worker, and it needs S3 for each chunk that no cache can supply.";
 
+    /// <summary>A start gets on with each read, so it may take as long as its reads need.</summary>
+    protected override Instant ProgressTime => Instant.Start + (_reads.LastOrDefault()?.At ?? TimeSpan.Zero);
+
     /// <summary>A worker runs many microVMs at once.</summary>
     protected override int RequestsPerClient => 10_000;
 
@@ -125,9 +126,6 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
         var disk = Flattener.Flatten(function.Layers);
         int[] reads = [.. function.Reads ?? Enumerable.Range(0, disk.Count)];
         foreach (var offset in reads) CheckOffset(name, offset, disk.Count);
-
-        // A wait lasts 20 times this long, which is twice the time of a start that always misses.
-        AllowFor(_missTime / 10 * reads.Length);
 
         // A real customer's key is random, and a key service guards it.
         var customerKey = SHA256.HashData(Encoding.UTF8.GetBytes($"the key of {function.Customer}"));

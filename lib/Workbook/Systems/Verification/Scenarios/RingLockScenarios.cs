@@ -14,7 +14,11 @@ public static class RingLockScenarios
 
     /// <summary>The lock goes around the ring, and nothing fails.</summary>
     public static ScenarioRun OneRound(Schedule schedule, RingLockRules? rules = null) =>
-        new RingLockCluster(3, schedule, rules, network: Steady).Play(ring => ring.RunFor(20.Milliseconds()));
+        new RingLockCluster(3, schedule, rules, network: Steady).Play(ring =>
+        {
+            ring.Run.View = ring.Run.View with { Explains = ExplainFirstTransfer };
+            ring.RunFor(20.Milliseconds());
+        });
 
     /// <summary>a's first transfer is so slow that it arrives when c has the lock.</summary>
     public static ScenarioRun LateTransfer(Schedule schedule, RingLockRules? rules = null) =>
@@ -72,4 +76,12 @@ public static class RingLockScenarios
         ring.Run.SometimesInTheEnd("the lock goes around twice", () => ring.Observer.HighestEpoch > twoRounds);
         return HardScenario.Play(ring, new Swarm(Request: 10.Milliseconds(), Timeout: 20.Milliseconds()));
     }
+
+    private static string? ExplainFirstTransfer(TraceRecord record) => record switch
+    {
+        { Kind: TraceKind.Note, Node.Name: "a" or "b" } => $"{record.Node} {record.Text}.",
+        { Kind: TraceKind.Delivered, Node.Name: "b", Message: Transfer transfer } =>
+            $"b receives a transfer for epoch {transfer.Epoch}.",
+        _ => null,
+    };
 }
