@@ -20,6 +20,9 @@ public static class StateJson
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.AddChecks } },
     };
 
+    private static readonly JsonSerializerOptions WriteOptions =
+        new(Options) { Converters = { new LogConverter(Options) } };
+
     private static readonly ConcurrentDictionary<Type, bool> CheckedTypes = [];
 
     /// <summary>Writes the public fields and properties of the declared type, in UTF-8.</summary>
@@ -34,7 +37,7 @@ public static class StateJson
 
         try
         {
-            return JsonSerializer.SerializeToUtf8Bytes(state, Options);
+            return JsonSerializer.SerializeToUtf8Bytes(state, WriteOptions);
         }
         catch (LostValueException exception)
         {

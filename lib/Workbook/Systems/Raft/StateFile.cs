@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Workbook.Clusters;
@@ -16,6 +17,7 @@ internal sealed class StateFile(IDisk disk)
     private const string FileName = "state";
     private const int StateOffset = sizeof(int);
 
+    private readonly ArrayBufferWriter<byte> _file = new();
     private byte[]? _state;
     private byte[]? _snapshot;
     private bool _isLoaded;
@@ -37,15 +39,14 @@ internal sealed class StateFile(IDisk disk)
         _state = StateJson.Serialize(state);
         if (snapshot is not null) _snapshot = Encoding.UTF8.GetBytes(snapshot);
 
-        var flagOffset = StateOffset + _state.Length;
-        var snapshotOffset = flagOffset + 1;
-        var bytes = new byte[snapshotOffset + (_snapshot?.Length ?? 0)];
-        BinaryPrimitives.WriteInt32LittleEndian(bytes, _state.Length);
-        _state.CopyTo(bytes, StateOffset);
-        bytes[flagOffset] = (byte)(_snapshot is null ? 0 : 1);
-        _snapshot?.CopyTo(bytes, snapshotOffset);
+        _file.ResetWrittenCount();
+        BinaryPrimitives.WriteInt32LittleEndian(_file.GetSpan(StateOffset), _state.Length);
+        _file.Advance(StateOffset);
+        _file.Write(_state);
+        _file.Write([(byte)(_snapshot is null ? 0 : 1)]);
+        _file.Write(_snapshot);
 
-        disk.WriteAtomically(FileName, bytes);
+        disk.WriteAtomically(FileName, _file.WrittenSpan);
         disk.Flush();
     }
 
