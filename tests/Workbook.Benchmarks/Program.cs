@@ -15,6 +15,9 @@ switch (args)
     case ["sweep"]:
         SweepBenchmark.Run();
         return 0;
+    case ["trace"]:
+        TraceBenchmark.Run();
+        return 0;
     case ["states"]:
         return StateBenchmark.Run();
     case ["scale", .. var names]:
@@ -31,6 +34,6 @@ switch (args)
         return ChainBenchmark.Run(rest);
     default:
         Console.Error.WriteLine(
-            "Name a benchmark after `--`: table, page, fork, sweep, states, scale, soak, explore, live or chain.");
+            "Name a benchmark after `--`: table, page, fork, sweep, trace, states, scale, soak, explore, live or chain.");
         return 2;
 }

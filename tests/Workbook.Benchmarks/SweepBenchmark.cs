@@ -35,7 +35,8 @@ internal static class SweepBenchmark
         Console.WriteLine(code == 0 ? printed.Trim() : "SimPy is left out: run `pip install simpy`.");
     }
 
-    private static double Time(Action work)
+    /// <summary>The CPU seconds of all cores.</summary>
+    public static double Time(Action work)
     {
         var start = Environment.CpuUsage.TotalTime;
         work();

@@ -23,8 +23,7 @@ public sealed partial class Simulation
     internal long PropertyCheckCount { get; set; }
 
     /// <summary>The properties that <see cref="Always(Property, Func{bool})"/> watches.</summary>
-    internal IReadOnlyList<(string Name, Func<bool> Holds)> Invariants =>
-        [.. _properties.Invariants.Select(invariant => (invariant.Property.Name, invariant.Holds))];
+    internal IReadOnlyList<(Property Property, Func<bool> Holds)> Invariants => _properties.Invariants;
 
     internal IEnumerable<string> InvariantNames => _properties.InvariantNames;
 

@@ -1,4 +1,3 @@
-using System.Reflection;
 using Workbook.Draw;
 using Workbook.Sim;
 
@@ -11,7 +10,8 @@ namespace Workbook.Check;
 /// <param name="FallbackText">The description to use if the trace says nothing about it.</param>
 /// <param name="Message">The message that arrives, if it is one.</param>
 /// <param name="Timer">The code of the timer that goes off, if it is one.</param>
-internal sealed record EventStory(NodeId? Node, string FallbackText, Message? Message = null, MethodInfo? Timer = null)
+internal readonly record struct EventStory(
+    NodeId? Node, string FallbackText, Message? Message = null, Delegate? Timer = null)
 {
     /// <summary>A step of the script between two events.</summary>
     public static readonly EventStory ScriptStep = new(Node: null, "the script continues");
@@ -19,7 +19,7 @@ internal sealed record EventStory(NodeId? Node, string FallbackText, Message? Me
     public static EventStory Of(SimEvent next) => next switch
     {
         Delivery delivery => new(delivery.To.Id, FallbackText: "", delivery.Message),
-        AlarmEvent alarm => new(alarm.Node?.Id, FallbackText: "", Timer: alarm.Timer.Action.Method),
+        AlarmEvent alarm => new(alarm.Node?.Id, FallbackText: "", Timer: alarm.Timer.Action),
         PendingCall => new(next.Node?.Id, "stops waiting for a reply"),
         { Node: { } node } => new(node.Id, "continues"),
         _ => ScriptStep,
@@ -35,12 +35,12 @@ internal sealed record EventStory(NodeId? Node, string FallbackText, Message? Me
     }
 
     /// <summary>One line: the event, and the faults it brought with it.</summary>
-    public string DescribeEvent(List<TraceRecord> records, Simulation run)
+    public string DescribeEvent(List<TraceRecord> records, Simulation run, TraceView view)
     {
         var faults = records.Where(record => record.Kind == TraceKind.Fault);
         var clauses = faults.Select(fault => DescribeFault(fault, run)).ToList();
 
-        if (Message is not null && records.Count > 0) clauses.Insert(0, DescribeArrival(records[0], run.View));
+        if (Message is not null && records.Count > 0) clauses.Insert(0, DescribeArrival(records[0], view));
         else if (Timer is not null) clauses.Insert(0, $"{Node}: {DescribeTimer(records)}");
         else if (clauses.Count == 0) clauses.Add(Node is null ? FallbackText : $"{Node} {FallbackText}");
         return string.Join("; ", clauses);
@@ -53,14 +53,15 @@ internal sealed record EventStory(NodeId? Node, string FallbackText, Message? Me
         let remark = record.Kind == TraceKind.State ? $"is {record.Text}" : $"“{record.Text}”"
         select record.Node.Name is null ? remark : $"{record.Node} {remark}";
 
-    /// <summary>The code that ran; null for a continuation of <c>async</c> code.</summary>
-    public ReplaySource? FindSource(Simulation run)
-    {
-        if (Timer is not null) return SourceLines.Of(Timer);
-        if (Node is not { } node || Message is null) return null;
-        if (run[node].Process is not { } process) return null;
+    /// <summary>The class of the process that handles the message; null if there is none.</summary>
+    public Type? FindHandler(Simulation run) =>
+        Message is not null && Node is { } node ? run[node].Process?.FindHandler(Message).GetType() : null;
 
-        return SourceLines.Of(SourceLines.FindHandler(process, Message));
+    /// <summary>The code that ran; null for a continuation of <c>async</c> code.</summary>
+    public ReplaySource? FindSource(Type? handler)
+    {
+        if (Timer is not null) return SourceLines.Of(Timer.Method);
+        return handler is null ? null : SourceLines.Of(SourceLines.FindHandler(handler, Message!.GetType()));
     }
 
     private static string DescribeFault(TraceRecord record, Simulation run) => record.Event switch

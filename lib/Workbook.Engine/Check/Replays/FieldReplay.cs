@@ -22,10 +22,8 @@ internal sealed class FieldReplay(ScenarioRun scenario)
     private void ObserveRun(Simulation run)
     {
         if (!run.Trace.IsOn) return;
-        var builder = new ReplayBuilder(run, process => DescribeFields(run[process.Self]))
-        {
-            AvoidsInvariantCalls = true,
-        };
+        var capture = new RunCapture(run, process => DescribeFields(run[process.Self])) { AvoidsInvariantCalls = true };
+        var builder = new ReplayBuilder(run, capture);
         builder.AddLandmark("fault", step => step.Kind == ReplayKind.Fault);
         _builderByRun[run] = builder;
     }

@@ -39,11 +39,8 @@ internal static class SourceLines
     /// The method of a process that handles a type of message. It is one whose first parameter has
     /// that type, or else the general handler for all messages.
     /// </summary>
-    public static MethodInfo? FindHandler(Process process, Message message)
-    {
-        var types = (process.FindHandler(message).GetType(), message.GetType());
-        return HandlerCache.GetOrAdd(types, static key => ChooseHandler(key.Process, key.Message));
-    }
+    public static MethodInfo? FindHandler(Type process, Type message) =>
+        HandlerCache.GetOrAdd((process, message), static key => ChooseHandler(key.Process, key.Message));
 
     /// <summary>The method that runs when a process boots.</summary>
     public static MethodInfo? FindStartMethod(Type process) =>

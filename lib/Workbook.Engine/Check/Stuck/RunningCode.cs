@@ -44,7 +44,7 @@ public sealed class RunningCode
             Delivery { Kind: DeliveryKind.Reply } reply =>
                 $"It is in the code after the await that has just got {NameMessage(reply)}.",
             Delivery delivery =>
-                $"It is handling {NameMessage(delivery)}{Locate(SourceLines.FindHandler(process, delivery.Message))}.",
+                $"It is handling {NameMessage(delivery)}{Locate(FindHandler(process, delivery.Message))}.",
             AlarmEvent alarm => $"It is handling a timer{Locate(alarm.Timer.Action.Method)}.",
             PendingCall call => $"It is in the code after the await of a call to {call.To}, which has timed out.",
             WakeUp => "It is in the code after the await of a Sleep, or of another wait.",
@@ -58,6 +58,9 @@ public sealed class RunningCode
         _event = next;
         _bootingProcess = null;
     }
+
+    private static MethodInfo? FindHandler(Process process, Message message) =>
+        SourceLines.FindHandler(process.FindHandler(message).GetType(), message.GetType());
 
     private static string NameMessage(Delivery delivery) =>
         $"the {delivery.Message.GetType().Name} from {delivery.From.Id}";

@@ -133,6 +133,12 @@ public sealed class Trace
 
     internal long NextIndex { get; private set; }
 
+    /// <summary>The index of the latest fault's record; -1 if there is none.</summary>
+    internal long LastFaultIndex { get; private set; } = -1;
+
+    /// <summary>Whether newer records take the places of older ones.</summary>
+    internal bool MayOverwrite => _limit.MaxRecords < TraceLimit.WithoutStates.MaxRecords;
+
     /// <summary>The number of records kept.</summary>
     public int Retained => (int)Math.Min(Total, _limit.MaxRecords);
 
@@ -149,11 +155,7 @@ public sealed class Trace
     }
 
     /// <summary>The present records, which stay the same when the run goes on.</summary>
-    internal IEnumerable<TraceRecord> TakeSnapshot()
-    {
-        var mayOverwrite = _limit.MaxRecords < TraceLimit.WithoutStates.MaxRecords;
-        return mayOverwrite ? Records.ToList() : Records.Take(Retained);
-    }
+    internal IEnumerable<TraceRecord> TakeSnapshot() => MayOverwrite ? Records.ToList() : Records.Take(Retained);
 
     /// <summary>The records before this one, newest first, as far as they are kept.</summary>
     public IEnumerable<TraceRecord> LookBackFrom(TraceRecord record)
@@ -213,6 +215,7 @@ public sealed class Trace
         var overwrittenIndex = NextIndex - _limit.MaxRecords;
         if (overwrittenIndex >= _hashedCount) HashNextRecord();
 
+        if (record.Kind == TraceKind.Fault) LastFaultIndex = NextIndex;
         SlotAt(NextIndex) = record;
         NextIndex++;
     }

@@ -57,9 +57,20 @@ public sealed class LabTest
 
     internal Func<ulong, string> FormatReproCode { get; }
 
-    /// <summary>Runs it from one seed; the whole run is kept.</summary>
-    public LabRun Run(ulong seed) =>
-        Run(new HarnessOptions(seed) { TraceLimit = Sim.TraceLimit.Unlimited, LooksForWarnings = true });
+    /// <summary>Runs it from one seed, and keeps the whole run.</summary>
+    public LabRun Run(ulong seed)
+    {
+        // Reading the servers' states costs far more than the test. So the run is played again with
+        // them, either at once if it has failed, or when somebody asks for its replay.
+        var options = new HarnessOptions(seed) { TraceLimit = Sim.TraceLimit.WithoutStates, LooksForWarnings = true };
+        var run = Run(options);
+        if (run.Passed) return run with { Scenario = run.Scenario with { CreateReplay = _ => run.Replay() } };
+        if (!run.Failure!.CanBeRepeated) return run;
+
+        var recordedRun = Run(options with { TraceLimit = Sim.TraceLimit.Unlimited });
+        if (recordedRun.Failure is { IsAbandoned: true }) return run;
+        return recordedRun.Message == run.Message ? recordedRun : recordedRun.MarkUnrepeatable(run.Message!);
+    }
 
     /// <summary>Runs it once.</summary>
     public LabRun Run(HarnessOptions options) => LabRunner.Play(this, options);

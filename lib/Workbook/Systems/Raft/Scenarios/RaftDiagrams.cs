@@ -20,7 +20,7 @@ public static class RaftDiagrams
         Func<Process, IEnumerable<(string Field, ReplayView View)>>? extraFields = null,
         Func<string, ReplicatedService, string>? labelCommand = null)
     {
-        var logs = new LogViews();
+        var servers = new ServerViews((entry, service) => DrawCell(entry, service, labelCommand));
 
         // A landmark is a moment that the reader can jump to. It has a name, the field that
         // changes, and optionally the value that the field gets.
@@ -30,7 +30,7 @@ public static class RaftDiagrams
             .Landmark("commit", "commitIndex");
 
         IEnumerable<(string Field, ReplayView View)> ListAllFields(Process process) =>
-            [.. ListFields(process, logs, labelCommand), .. extraFields?.Invoke(process) ?? []];
+            servers.ListFields(process).Concat(extraFields?.Invoke(process) ?? []);
     }
 
     /// <summary>Shows Figure 3's properties in a replay.</summary>
@@ -39,27 +39,6 @@ public static class RaftDiagrams
         foreach (var property in RaftSafety.Properties)
             recorder.Property(property, () => safety.Violation?.Property.Name != property);
         return recorder;
-    }
-
-    /// <summary>The fields that a replay shows for a server.</summary>
-    private static IEnumerable<(string Field, ReplayView View)> ListFields(
-        Process process, LogViews logs, Func<string, ReplicatedService, string>? labelCommand)
-    {
-        if (process is not Replica { Raft: RaftServer server, Service: var service }) yield break;
-        int? roleHue = server.Role == Role.Follower ? null : (int)server.CurrentTerm;
-        yield return ("role", ReplayView.Text(server.Role.ToString().ToLowerInvariant(), roleHue));
-        yield return ("currentTerm", ReplayView.Text($"{server.CurrentTerm}", (int)server.CurrentTerm));
-        yield return ("votedFor", server.VotedFor?.Name ?? "nobody");
-        if (server.Role == Role.Candidate)
-            yield return ("votes", ReplayView.List(server.Votes.Select(voter => voter.Name).Order()));
-        yield return ("commitIndex", server.CommitIndex);
-        yield return ("lastApplied", server.LastApplied);
-        yield return ("log", logs.DrawLog(server, entry => DrawCell(entry, service, labelCommand)));
-        if (server.Role != Role.Leader) yield break;
-        yield return ("followers", ReplayView.Table(
-            server.Followers.Select(follower => follower.Id.Name),
-            ("nextIndex", server.Followers.Select(follower => follower.NextIndex)),
-            ("matchIndex", server.Followers.Select(follower => follower.MatchIndex))));
     }
 
     private static LogRow DrawRow(Simulation run, Node node)
