@@ -23,6 +23,7 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
 
     private readonly IEnumerator<ByteString> _lines = file.ReadLines().GetEnumerator();
     private int _linesRead;
+    private bool _isTwoWay;
 
     /// <summary>The row's fields. The next row overwrites the list, and the bytes of its fields.</summary>
     public List<ByteString> Fields { get; } = [];
@@ -31,7 +32,7 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
     public int Line { get; private set; }
 
     /// <summary>Whether the row has an arrow with two heads.</summary>
-    public bool IsTwoWay { get; private set; }
+    public bool IsTwoWay => _isTwoWay;
 
     /// <summary>What networkx has written after the link, such as <c>{'weight': 3}</c>.</summary>
     public string? Attributes { get; private set; }
@@ -106,25 +107,22 @@ internal sealed class EdgeRows(EdgeFile file, char separator, EdgeOptions option
     {
         Attributes = null;
         var mayBeWrapped = line.Span is [(byte)'(', ..] or [.., (byte)'}'];
-        if (mayBeWrapped || separator == EdgeSeparators.Arrow || !Csv.SplitRow(line, separator, Fields))
-            SplitText(line);
+        if (mayBeWrapped || !TrySplit(line)) SplitText(line);
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool TrySplit(ByteString row) => EdgeSeparators.Split(row, separator, Fields, out _isTwoWay);
 
     private void SplitText(string line)
     {
         (var row, Attributes) = Unwrap(line);
-        string[]? fields;
 
         // While a quote is open, the row continues on the next line.
-        while ((fields = EdgeSeparators.Split(row, separator)) is null)
+        while (!TrySplit(ByteString.From(row)))
         {
             if (!_lines.MoveNext() || ++_linesRead - Line > MaxLinesInRow) throw CreateOpenQuoteError();
             FirstJoinedLine ??= Line;
             row += $"\n{_lines.Current}";
         }
-
-        IsTwoWay = separator == EdgeSeparators.Arrow && EdgeSeparators.PointsBothWays(row);
-        Fields.Clear();
-        Fields.AddRange(fields.Select(ByteString.From));
     }
 }

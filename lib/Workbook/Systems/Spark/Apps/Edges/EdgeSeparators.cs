@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Workbook.Data;
 
@@ -15,13 +16,7 @@ internal static class EdgeSeparators
     /// </summary>
     public const string All = "→\t;|, ";
 
-    private const string ArrowPattern = "<?[-=–—]+>|<[-=–—]+|[→⟶⇒➔←↔]";
-    private const string QuotedPattern = "\"[^\"]*\"";
-    private const char UnitSeparator = '\u001F';
-
-    private static readonly Regex AnyArrow = new(ArrowPattern);
-    private static readonly Regex QuotedName = new(QuotedPattern);
-    private static readonly Regex QuotedNameOrArrow = new($"{QuotedPattern}|{ArrowPattern}");
+    private static readonly Regex QuotedName = new("\"[^\"]*\"");
     private static readonly Regex RowOfNumbers = new(@"^\d+\s+\d+(\s[-+.,eE\d\s]*)?$");
 
     /// <summary>The first separator that most of the lines have, outside of quotes.</summary>
@@ -37,37 +32,27 @@ internal static class EdgeSeparators
     }
 
     public static bool Contains(string text, char separator) =>
-        separator == Arrow ? AnyArrow.IsMatch(text) : text.Contains(separator);
+        separator == Arrow ? Arrows.IsIn(ByteString.From(text).Span) : text.Contains(separator);
 
-    /// <summary>
-    /// The row's fields, or null if a quote is open. The field at an arrow's tail comes first.
-    /// </summary>
+    /// <summary>The row's fields, or null if a quote is open.</summary>
     public static string[]? Split(string row, char separator)
     {
-        if (separator != Arrow) return Csv.SplitRow(row, separator);
-
-        var marked = QuotedNameOrArrow.Replace(row, part => part.Value[0] == '"' ? part.Value : $"{UnitSeparator}");
-        var fields = Csv.SplitRow(marked, UnitSeparator);
-        if (fields is not null && FindArrow(row) is ['<', .., not '>'] or "←") Array.Reverse(fields);
-        return fields;
+        List<ByteString> fields = [];
+        return Split(ByteString.From(row), separator, fields, out _) ? [.. fields] : null;
     }
 
-    public static bool PointsBothWays(string row) => FindArrow(row) is ['<', .., '>'] or "↔";
+    /// <summary>Replaces a list's items with the row's fields. False means an open quote.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static bool Split(ByteString row, char separator, List<ByteString> fields, out bool isTwoWay)
+    {
+        isTwoWay = false;
+        if (separator == Arrow) return Arrows.SplitRow(row.Span, fields, out isTwoWay);
+        return Csv.SplitRow(row, separator, fields);
+    }
 
     /// <summary>The separator as the argument of <c>separator:</c>.</summary>
     public static string ToLiteral(char separator) => separator == '\t' ? @"'\t'" : $"'{separator}'";
 
     public static string Describe(char separator) =>
         separator switch { ' ' => "white space", '\t' => "tabs", Arrow => "arrows", _ => ToLiteral(separator) };
-
-    /// <summary>The first arrow outside of quotes; empty if there is none.</summary>
-    private static ReadOnlySpan<char> FindArrow(string row)
-    {
-        foreach (var part in QuotedNameOrArrow.EnumerateMatches(row))
-        {
-            if (row[part.Index] != '"') return row.AsSpan(part.Index, part.Length);
-        }
-
-        return [];
-    }
 }
