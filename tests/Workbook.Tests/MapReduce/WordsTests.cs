@@ -80,4 +80,23 @@ public sealed class WordsTests
         Assert.Equal(
             ["GET", "/a,b", "200"],
             new Line("f", 0, ByteString.From("  GET\t/a,b 200 ")).Fields().Select(field => field.ToString()));
+
+    [Fact]
+    public void A_line_has_the_same_words_as_bytes_even_when_it_is_read_twice_at_once()
+    {
+        string[] pieces = ["Whale", "ÉTÉ", "Корабль", "don't", "船", "x2", " ", " ", ", ", "—", "’", new('w', 70)];
+        var random = new Workbook.Sim.Rng(6824);
+        var spare = new SpareBuffer();
+        for (var attempt = 0; attempt < 500; attempt++)
+        {
+            var text = string.Concat(Enumerable.Range(0, random.Next(40)).Select(_ => random.Pick(pieces)));
+            var line = new Line("in.txt", offset: 0, ByteString.From(text), spare);
+            List<ByteString> words = [];
+            foreach (var word in line.ByteWords()) words.Add(word);
+            foreach (var word in line.ByteWords()) words.Add(word);
+
+            Assert.Equal([.. line.Words(), .. line.Words()], words.Select(word => $"{word}"));
+            spare.Release();
+        }
+    }
 }
