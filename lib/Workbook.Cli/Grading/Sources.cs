@@ -17,11 +17,8 @@ internal abstract partial record Sources(IReadOnlyList<SubmittedFile> Files)
     /// </summary>
     internal const string AssemblyName = "Submission";
 
-    protected static readonly CSharpCompilationOptions Options = new(
-        OutputKind.DynamicallyLinkedLibrary,
-        optimizationLevel: OptimizationLevel.Release,
-        deterministic: true,
-        concurrentBuild: false);
+    protected static readonly CSharpCompilationOptions Options =
+        new(OutputKind.DynamicallyLinkedLibrary, deterministic: true, concurrentBuild: false);
 
     /// <summary>The compilations, in order. Nothing is bound yet.</summary>
     internal abstract List<CSharpCompilation> Compile(IReadOnlyList<MetadataReference> references);

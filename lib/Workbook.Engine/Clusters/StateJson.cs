@@ -20,8 +20,11 @@ public static class StateJson
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.AddChecks } },
     };
 
-    private static readonly JsonSerializerOptions WriteOptions =
-        new(Options) { Converters = { new LogConverter(Options) } };
+    private static readonly JsonSerializerOptions WriteOptions = new(Options)
+    {
+        Converters = { new LogConverter(Options) },
+        TypeInfoResolver = Options.TypeInfoResolver!.WithAddedModifier(LogConverter.IgnorePopulating),
+    };
 
     private static readonly ConcurrentDictionary<Type, bool> CheckedTypes = [];
 

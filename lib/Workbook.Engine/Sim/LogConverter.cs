@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Workbook.Sim;
 
@@ -13,6 +14,12 @@ internal sealed class LogConverter(JsonSerializerOptions plain) : JsonConverterF
 {
     /// <summary>The servers of a run take turns on one thread, and their logs differ.</summary>
     private const int LogsPerThread = 8;
+
+    /// <summary>JSON refuses a converter for a member that it should fill, even when it only writes.</summary>
+    public static void IgnorePopulating(JsonTypeInfo shape)
+    {
+        foreach (var member in shape.Properties) member.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
+    }
 
     public override bool CanConvert(Type type) =>
         FindEntryType(type) is { IsClass: true } entry && entry != typeof(string)

@@ -60,6 +60,17 @@ public sealed class TraceCostTests
         Assert.Equal(6, bootCount);
     }
 
+    [Fact]
+    public void A_labs_run_has_no_replay_once_its_seed_gives_another_run()
+    {
+        var options = new RaftOptions();
+        var run = Lab2.A.Test("TestInitialElection", servers => new RaftServer(servers, options)).Run(seed: 1);
+
+        options = options with { ElectionTimeoutMax = 400.Milliseconds() };
+
+        Assert.Throws<InvalidOperationException>(run.Replay);
+    }
+
     private static void RequireCurrentFields(RaftCluster raft)
     {
         var changes = raft.Replay().Steps.SelectMany(step => step.Changes).ToList();

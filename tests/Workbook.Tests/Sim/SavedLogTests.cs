@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -50,26 +51,32 @@ public sealed class SavedLogTests
     {
         var entries = Enumerable.Range(0, 100).Select(number => new CountedEntry(number)).ToList();
         StateJson.Serialize(entries);
-        CountedEntry.Reads = 0;
+        CountedEntry.Writes = 0;
 
         entries.Add(new(100));
         StateJson.Serialize(entries);
 
-        Assert.Equal(1, CountedEntry.Reads);
+        Assert.Equal(1, CountedEntry.Writes);
     }
 
-    private sealed record CountedEntry(int Number)
+    [Fact]
+    public void A_log_that_is_filled_in_place_comes_back()
     {
-        public static int Reads { get; set; }
+        var json = StateJson.Serialize(new FilledState { Log = { new(1, "x=1") } });
 
-        public int Number
-        {
-            get
-            {
-                Reads++;
-                return field;
-            }
-            init;
-        } = Number;
+        Assert.Equal([new(1, "x=1")], StateJson.Deserialize<FilledState>(json)!.Log);
+    }
+
+    private sealed class FilledState
+    {
+        [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+        public List<Entry> Log { get; init; } = [];
+    }
+
+    private sealed record CountedEntry(int Number) : IJsonOnSerializing
+    {
+        public static int Writes { get; set; }
+
+        public void OnSerializing() => Writes++;
     }
 }

@@ -62,9 +62,14 @@ public sealed class LabTest
     {
         // Reading the servers' states costs far more than the test. So the run is played again with
         // them, either at once if it has failed, or when somebody asks for its replay.
-        var options = new HarnessOptions(seed) { TraceLimit = Sim.TraceLimit.WithoutStates, LooksForWarnings = true };
+        var options = new HarnessOptions(seed)
+        {
+            TraceLimit = Sim.TraceLimit.WithoutStates,
+            Figure3 = Figure3Mode.Noted,
+            LooksForWarnings = true,
+        };
         var run = Run(options);
-        if (run.Passed) return run with { Scenario = run.Scenario with { CreateReplay = _ => run.Replay() } };
+        if (run.Passed) return run.WithLaterRecording();
         if (!run.Failure!.CanBeRepeated) return run;
 
         var recordedRun = Run(options with { TraceLimit = Sim.TraceLimit.Unlimited });

@@ -40,6 +40,7 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
     private readonly LambdaRules _rules;
     private readonly HashRing _ring;
     private Violation? _violation;
+    private Instant _lastReadTime = Instant.Start;
 
     /// <summary>Boots the machines with empty caches, and uploads the functions.</summary>
     /// <param name="workers">The number of workers, from 1 to 100.</param>
@@ -105,7 +106,7 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
         "A start needs its worker, and it needs S3 for each chunk that no cache can supply.";
 
     /// <summary>A start gets on with each read, so it may take as long as its reads need.</summary>
-    protected override Instant ProgressTime => Instant.Start + (_reads.LastOrDefault()?.At ?? TimeSpan.Zero);
+    protected override Instant ProgressTime => _lastReadTime;
 
     /// <summary>A worker runs many microVMs at once.</summary>
     protected override int RequestsPerClient => 10_000;
@@ -272,6 +273,7 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
         Run.Observe<GuestRead>((worker, guest) =>
         {
             _reads.Add(guest.Read);
+            _lastReadTime = Run.Now;
             ReportViolation(CheckRead(worker.Self, guest));
         });
         Run.Observe<StartEnded>((worker, end) => ReportViolation(CheckStart(worker.Self, end, maxStarts)));
