@@ -36,7 +36,8 @@ internal sealed class RunCapture(Simulation run, Func<Process, IEnumerable<(stri
 
         CompareVerdicts();
         var hasPrinted = run.PrintedLines is { } lines && lines.Total != _printedLinesRead;
-        return _changes.Count > 0 || _verdicts.Count > 0 || hasPrinted || run.Failure is not null ? TakeEffects() : null;
+        var hasChanged = _changes.Count > 0 || _verdicts.Count > 0;
+        return hasChanged || hasPrinted || run.Failure is not null ? TakeEffects() : null;
     }
 
     /// <summary>The effects of an event that may have changed these nodes, and any link.</summary>
