@@ -168,7 +168,7 @@ public sealed class RuleTable<TRules>(
     /// </summary>
     /// <param name="seeds">The number of seeds for those rules, and for all rules on.</param>
     /// <remarks>The seeds of <c>GfsRules</c> are its assembly's resource <c>seeds-GfsRules.tsv</c>.
-    /// The workbook's <c>data/README.md</c> describes the format.</remarks>
+    /// The engine's <c>Check/README.md</c> describes the format.</remarks>
     public RuleFindings ReplayOrExplore(int seeds) => ReplayOrExplore(seeds, RecordedSeed.Of(typeof(TRules)));
 
     internal RuleFindings ReplayOrExplore(int seeds, IReadOnlyList<RecordedSeed> recordedSeeds)

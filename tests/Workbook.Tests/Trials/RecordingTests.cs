@@ -182,7 +182,7 @@ public sealed class RecordingTests
     {
         var source = Repository.Text("tests/Workbook.Tests/Trials/SetExample.cs");
         var body = string.Concat(Regex.Matches(source, "(?m)^ {8}.*").Select(line => line.Value.Trim()));
-        var guide = Repository.Lines("data/guides/own-protocol.md").Select(line => line.Text.Trim());
+        var guide = Repository.Lines("lib/Workbook.Engine/Trials/README.md").Select(line => line.Text.Trim());
 
         Assert.Contains("Model.Set", body);
         Assert.Contains(body, string.Concat(guide));

@@ -3,7 +3,7 @@ using Workbook.Trials;
 
 namespace Workbook.Tests.Trials;
 
-// This is the example of a set in data/guides/own-protocol.md. It is compiled, and not run.
+// This is the example of a set in the trials' README. It is compiled, and not run.
 internal static class SetExample
 {
     public static async Task Run(Trial trial, TrialClient client, HttpClient http, string element)
