@@ -48,6 +48,7 @@ public sealed class FrozenBrowserTests(SiteInBrowser chromium)
     [InlineData("1.6/browser/our-course-progress.json")]
     [InlineData("1.6/browser/own-course-progress.json")]
     [InlineData("2.0/browser/progress.json")]
+    [InlineData("3.0/browser/progress.json")]
     public async Task A_progress_file_comes_back_whole(string sample)
     {
         await using var open = await chromium.OpenAsync("index.html");
@@ -59,6 +60,31 @@ public sealed class FrozenBrowserTests(SiteInBrowser chromium)
         await open.Page.ReloadAsync();
 
         StoredJson.AssertKept(JsonNode.Parse(FrozenSamples.Text(sample)), await ReadWorkAsync(open.Page));
+    }
+
+    [Fact]
+    public async Task A_course_that_has_moved_shows_its_readers_pick_and_programs()
+    {
+        using var home = new SmallRepository();
+        using var course = new TemporaryFolder();
+        FrozenSamples.Copy("3.0/course", course.Path);
+        FrozenSamples.Copy("2.0/course-state", Path.Combine(course.Path, ".workbook"));
+        var options = new RenderOptions { Root = course.Path, Home = home.Root, Scripts = home.Scripts };
+        var result = await new SiteRenderer(options).RenderAsync(null, TestContext.Current.CancellationToken);
+        Assert.Empty(result.Failures);
+        await using var open = await chromium.OpenAsync("index.html");
+        await open.BeforeEachPageAsync(SetClock);
+        await open.Page.EvaluateAsync(FillStorage, FrozenSamples.Text("3.0/browser/storage.json"));
+
+        await open.Page.GotoAsync(new Uri(Path.Combine(result.Site, "election.html")).AbsoluteUri);
+
+        await Expect(open.Page.Locator("#cell-guess .choice.right input")).ToBeCheckedAsync();
+        await Expect(open.Page.Locator(".oc-program textarea").First).ToHaveValueAsync("put x 7");
+        await Expect(open.Page.Locator(".oc-setup textarea").First).ToHaveValueAsync("x=6");
+        await Expect(open.Page.Locator(".oc-setup textarea").Last).ToHaveValueAsync("c2");
+        var stored = JsonNode.Parse(FrozenSamples.Text("3.0/browser/progress.json"))!;
+        var read = await ReadWorkAsync(open.Page);
+        Assert.All(["answers", "code"], part => StoredJson.AssertKept(stored[part], read[part]));
     }
 
     [Fact, Step("browsers")]

@@ -31,6 +31,7 @@ public sealed class FrozenFileTests : IDisposable
     [InlineData("1.2", "e6986cddd44f7419")]
     [InlineData("1.6", "49c027f4c30c1920")]
     [InlineData("2.0", "6ca606b3d1da7889")]
+    [InlineData("3.0", "cb1f070b63ff647c")]
     public void Nobody_has_changed_the_samples_of_a_release(string version, string expectedHash)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

@@ -18,15 +18,16 @@ public sealed class FrozenRunTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("raft-seeds")]
-    [InlineData("lab-seeds")]
-    [InlineData("mutants")]
-    [InlineData("multi-paxos-stage")]
-    public async Task A_notebook_prints_the_same_results(string name)
+    [InlineData("2.0", "raft-seeds")]
+    [InlineData("2.0", "lab-seeds")]
+    [InlineData("2.0", "mutants")]
+    [InlineData("2.0", "multi-paxos-stage")]
+    [InlineData("3.0", "schedules")]
+    public async Task A_notebook_prints_the_same_results(string version, string name)
     {
-        var output = await RunAsync("2.0/notebooks", $"{name}.dib");
+        var output = await RunAsync($"{version}/notebooks", $"{name}.dib");
 
-        Assert.Equal(ListResults(FrozenSamples.Text($"2.0/notebooks/{name}.txt")), ListResults(output));
+        Assert.Equal(ListResults(FrozenSamples.Text($"{version}/notebooks/{name}.txt")), ListResults(output));
 
         static IEnumerable<string> ListResults(string text) =>
             text.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.Contains(ResultMark));
