@@ -96,6 +96,9 @@ internal static class ToolBundle
         var segments = path.Split('/');
         if (segments.Any(segment => segment is "bin" or "obj")) return false;
 
+        // Only GitHub shows the READMEs' screenshots, and the site's own pictures are embedded.
+        if (segments is ["data", "pictures", ..] && Path.GetExtension(path) is ".png" or ".gif") return false;
+
         var isOutsideLibrary = segments is ["lib", var project, ..] && project is not ("Workbook" or "Workbook.Engine");
         return !isOutsideLibrary || Path.GetExtension(path) == ".md";
     }

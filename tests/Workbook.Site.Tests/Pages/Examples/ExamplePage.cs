@@ -20,13 +20,14 @@ internal static class ExamplePage
     }
 
     /// <summary>
-    /// Saves a screenshot for a README or a notebook, if this run records. No test compares its
-    /// pixels, because those change with the browser's version.
+    /// Saves a picture for a README, if this run records. No test compares its pixels, because
+    /// those change with the browser's version.
     /// </summary>
-    public static void RecordPicture(string document, string name, byte[] shown)
+    /// <param name="shown">The picture. Only a run that records needs one.</param>
+    public static void RecordPicture(string document, string name, byte[]? shown)
     {
         var file = Path.Combine(Repository.Root, "data", "pictures", name);
-        if (Golden.IsAccepting) File.WriteAllBytes(file, shown);
+        if (Golden.IsAccepting) File.WriteAllBytes(file, shown!);
         Assert.True(File.Exists(file), $"data/pictures/{name} is missing. Run {Golden.AcceptCommand}");
         Assert.Contains($"data/pictures/{name}", File.ReadAllText(Path.Combine(Repository.Root, document)));
     }
