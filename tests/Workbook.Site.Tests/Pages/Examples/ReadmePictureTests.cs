@@ -19,7 +19,7 @@ public sealed class ReadmePictureTests(SiteInBrowser site)
     /// <summary>A GIF counts its delays in hundredths of a second.</summary>
     private const int FrameMs = 50;
 
-    /// <summary>A picture has nothing to click, and GitHub shows it smaller than the page.</summary>
+    /// <summary>A picture has nothing to click, and GitHub shrinks its text.</summary>
     private const string PictureStyle = """
         .bar, .opening ~ * { opacity: 0 }
         .sg-offers, .sg-steps { display: none !important }
@@ -56,7 +56,7 @@ public sealed class ReadmePictureTests(SiteInBrowser site)
         }
         """;
 
-    /// <summary>Each step plays up to its headline, which then stays while the next one plays.</summary>
+    /// <summary>A headline appears when its step ends, and stays while the next plays.</summary>
     private static readonly (string Headline, string Verdict, int PlayMs, int RestMs)[] Story =
     [
         ("One concert seat is left.", "Holds", 0, 2000),
@@ -137,10 +137,10 @@ public sealed class ReadmePictureTests(SiteInBrowser site)
         return frames;
     }
 
-    /// <summary>Shows the first step that breaks a property, or else the story's last step.</summary>
+    /// <summary>Shows the first step that breaks a property, or else the last step.</summary>
     private async Task<byte[]> TakePictureAsync(string lecture)
     {
-        await using var open = await site.OpenExampleAsync($"{lecture}.html", 1100, 560, ReducedMotion.Reduce);
+        await using var open = await site.OpenExampleAsync($"{lecture}.html", 1100, 660, ReducedMotion.Reduce);
         await open.Page.AddStyleTagAsync(new() { Content = PictureStyle });
         var stage = open.Page.Locator(".title-row + .has-stage .wb-stage");
         await stage.EvaluateAsync("""
@@ -152,7 +152,9 @@ public sealed class ReadmePictureTests(SiteInBrowser site)
               }
             }
             """);
-        var shown = await stage.Locator(".sg-board").ScreenshotAsync();
+        var board = stage.Locator(".sg-board");
+        await Expect(board).ToBeInViewportAsync(new() { Ratio = 0.99f });
+        var shown = await board.ScreenshotAsync();
 
         const string filter = "scale=480:-1:flags=area,split[a][b];[a]palettegen=max_colors=128[colors];"
             + "[b][colors]paletteuse=dither=none";
