@@ -7,7 +7,14 @@ namespace Workbook.Site.Pages;
 /// <param name="Id">The id of the element to lead to; empty for the top of the page.</param>
 /// <param name="Text">Plain text; empty for code.</param>
 /// <param name="Code">Code; empty for text.</param>
-public sealed record SearchRecord(string Page, string Title, string Section, string Id, string Text, string Code);
+public sealed record SearchRecord(string Page, string Title, string Section, string Id, string Text, string Code)
+{
+    /// <summary>
+    /// A type's methods and properties, each with its line: <c>Start:40 Crash:52</c>. There are
+    /// thousands, so they have no records of their own.
+    /// </summary>
+    public string Members { get; init; } = "";
+}
 
 /// <summary>Gathers the records of one page while it is read from top to bottom.</summary>
 /// <param name="page">The page's address, relative to the site's folder.</param>

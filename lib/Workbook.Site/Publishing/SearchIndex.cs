@@ -81,6 +81,7 @@ internal static partial class SearchIndex
                     json.WriteStringValue(record.Id);
                     json.WriteStringValue(SpacesRegex().Replace(record.Text, " "));
                     json.WriteStringValue(record.Code);
+                    if (record.Members.Length > 0) json.WriteStringValue(record.Members);
                     json.WriteEndArray();
                 }
             }
@@ -114,7 +115,10 @@ internal static partial class SearchIndex
                     Section: row[1].GetString()!,
                     Id: row[2].GetString()!,
                     Text: row[3].GetString()!,
-                    Code: row[4].GetString()!);
+                    Code: row[4].GetString()!)
+                {
+                    Members = row.GetArrayLength() > 5 ? row[5].GetString()! : "",
+                };
             }).ToArray();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException

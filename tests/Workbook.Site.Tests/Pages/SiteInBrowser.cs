@@ -161,7 +161,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
     {
         _repository.Add(
             "00-start",
-            (Samples.Text("# Start here\n\nHow to read this course. Who has a lease may write."), null),
+            (Samples.Text("# Start here\n\nHow to read this course in C#. Who has a lease may write."), null),
             Pictures.FirstPage());
         _repository.Write(Glossary.File, "## lease\n\nA right that ends by itself.\n");
         var (notebook, run) = Samples.Lecture();

@@ -34,7 +34,7 @@ export function listenToKeys(widget) {
 // that was stepped last writes its place there, and not more often than browsers allow.
 /** @param {ReplayWidget} widget */
 export function listenToAddress(widget) {
-  const followAddress = () => {
+  const followAddress = ({ scrolls }) => {
     const match = /^#replay-(.+)-(\d+)$/.exec(location.hash);
     if (!match) return;
     const [, name, stepNumber] = match;
@@ -43,10 +43,13 @@ export function listenToAddress(widget) {
     for (let fold = widget.root.closest("details"); fold; fold = fold.parentElement.closest("details"))
       fold.open = true;
     widget.go(Number(stepNumber) - 1);
-    widget.root.scrollIntoView({ block: "start" });
+    if (scrolls) widget.root.scrollIntoView({ block: "start" });
   };
-  addEventListener("hashchange", followAddress);
-  followAddress();
+  addEventListener("hashchange", () => followAddress({ scrolls: true }));
+  // After a reload or Back, the browser returns to the reader's place, which may be far below.
+  const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  const isReturn = ["reload", "back_forward"].includes(arrival?.type) && history.scrollRestoration === "auto";
+  followAddress({ scrolls: !isReturn });
 }
 
 let addressTimer = 0;

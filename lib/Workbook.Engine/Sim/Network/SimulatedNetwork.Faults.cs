@@ -194,7 +194,9 @@ public sealed partial class SimulatedNetwork
     /// <summary>Multiplies the delays of all messages by the factor.</summary>
     internal Action BeginSlowdown(double factor) => BeginFault(_delayFactors, factor, () =>
     {
-        var text = FormattableString.Invariant($"messages take {DelayFactor:0.###} times as long");
+        var text = DelayFactor == 1
+            ? "messages take their usual time"
+            : FormattableString.Invariant($"messages take {DelayFactor:0.###} times as long");
         _simulation.RecordFault(node: default, text, isRepair: _delayFactors.Count == 0, key: "slowdown");
     });
 

@@ -141,7 +141,7 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
 public sealed record PlaceInLecture(LectureCard Lecture, string Id, string Words = "")
 {
     /// <summary>The address, relative to the site's folder.</summary>
-    public string Href => Id.Length == 0 ? Lecture.Href : $"{Lecture.Href}{Query}#{Uri.EscapeDataString(Id)}";
+    public string Href => Lecture.Href + Query + (Id.Length == 0 ? "" : $"#{Uri.EscapeDataString(Id)}");
 
     private string Query => Words.Length == 0 ? "" : $"?mark={Uri.EscapeDataString(Words)}";
 }

@@ -16,20 +16,24 @@ internal sealed class GlossaryLinks(GlossaryWords? words)
     private readonly HashSet<string> _linkedTermIds = new(StringComparer.Ordinal);
     private readonly List<Mention> _mentions = [];
     private (string Id, string Text) _currentHeading = ("", "");
+    private bool _isInSolution;
 
-    /// <summary>The places where terms are used, at most once per term and heading.</summary>
-    public IReadOnlyList<Mention> Mentions => [.. _mentions.DistinctBy(mention => (mention.Term, mention.Id))];
+    /// <summary>Each term's first use under each heading, in the text and in its solutions.</summary>
+    public IReadOnlyList<Mention> Mentions =>
+        [.. _mentions.DistinctBy(mention => (mention.Term, mention.Id, mention.IsInSolution))];
 
     /// <summary>Goes through a cell's text, whose headings have their ids already.</summary>
     /// <param name="document">The text.</param>
     /// <param name="createsLinks">Whether terms become links; in a prediction they must not help
     /// the reader.</param>
-    public void ScanDocument(MarkdownDocument document, bool createsLinks)
+    /// <param name="isSolution">Says whether a block is part of a solution.</param>
+    public void ScanDocument(MarkdownDocument document, bool createsLinks, Func<Block, bool> isSolution)
     {
         if (words is null) return;
         foreach (var block in document.Descendants().OfType<LeafBlock>().ToList())
         {
-            if (block is HeadingBlock heading && heading.GetAttributes().Id is { } id)
+            _isInSolution = isSolution(block);
+            if (block is HeadingBlock heading && !_isInSolution && heading.GetAttributes().Id is { } id)
                 _currentHeading = (id, MarkdownText.GetHeadingText(heading));
             else if (block is ParagraphBlock { Inline: not null } paragraph)
                 ScanParagraph(paragraph, createsLinks && !IsInTable(paragraph) && !IsCitation(paragraph));
@@ -53,7 +57,7 @@ internal sealed class GlossaryLinks(GlossaryWords? words)
         foreach (var (term, start, length) in words!.FindTerms(text))
         {
             var writtenTerm = text.Substring(start, length);
-            _mentions.Add(new Mention(term.Id, _currentHeading.Id, _currentHeading.Text, writtenTerm));
+            _mentions.Add(new Mention(term.Id, _currentHeading.Id, _currentHeading.Text, writtenTerm, _isInSolution));
             if (!createsLinks || term.IsQuiet || _linkedTermIds.Contains(term.Id)) continue;
 
             _linkedTermIds.Add(term.Id);

@@ -3,10 +3,10 @@ using Workbook.Cells;
 namespace Workbook.Site.Pages;
 
 /// <summary>The places of one page that use a term.</summary>
-/// <param name="Lecture">The page.</param>
+/// <param name="First">The page's first use of the term.</param>
 /// <param name="Places">The headings under which it uses the term, with their texts; empty if it
 /// uses the term only above its first section.</param>
-public sealed record TermUse(LectureCard Lecture, IReadOnlyList<(PlaceInLecture Place, string Text)> Places);
+public sealed record TermUse(PlaceInLecture First, IReadOnlyList<(PlaceInLecture Place, string Text)> Places);
 
 /// <summary>A term, and where it is used.</summary>
 /// <param name="Term">The term.</param>
@@ -60,14 +60,14 @@ public sealed record GlossaryPage(IReadOnlyList<GlossaryLetter> Letters, string?
     {
         foreach (var (lecture, mentions) in lectures)
         {
-            var places = mentions.Where(mention => mention.Term == term.Id).ToList();
+            var places = mentions.Where(mention => mention.Term == term.Id && !mention.IsInSolution).ToList();
             var isAboutTerm = term.Notebooks.Count == 0 || term.Notebooks.Contains(lecture.Name);
             if (places.Count == 0 || (term.IsQuiet && !isAboutTerm)) continue;
 
             var headings = places.Where(mention => mention.Id.Length > 0 && mention.Heading != lecture.Title)
                 .Take(isAboutTerm ? MaxPlaces : 0)
                 .Select(mention => (new PlaceInLecture(lecture, mention.Id, mention.Words), mention.Heading));
-            yield return new TermUse(lecture, [.. headings]);
+            yield return new TermUse(new PlaceInLecture(lecture, places[0].Id, places[0].Words), [.. headings]);
         }
     }
 

@@ -7,7 +7,8 @@ namespace Workbook.Site.Pages;
 /// <param name="Id">The id of the heading above; empty before the first.</param>
 /// <param name="Heading">Its text.</param>
 /// <param name="Words">The term as it is first written under that heading.</param>
-public sealed record Mention(string Term, string Id, string Heading, string Words = "");
+/// <param name="IsInSolution">Whether it is in a solution, which no link may open.</param>
+public sealed record Mention(string Term, string Id, string Heading, string Words = "", bool IsInSolution = false);
 
 /// <summary>
 /// Finds the glossary's terms in texts: whole words, also their plurals and other forms.

@@ -88,7 +88,7 @@ public sealed record ThreadsPage(IReadOnlyList<ThreadEntry> Threads)
         ThreadStop CreateStop(LectureCard lecture, string sentence, HashSet<string> termIds)
         {
             var mentions = lectures.First(entry => entry.Lecture == lecture).Mentions;
-            var places = mentions.Where(mention => termIds.Contains(mention.Term))
+            var places = mentions.Where(mention => termIds.Contains(mention.Term) && !mention.IsInSolution)
                 .Where(mention => mention.Id.Length > 0 && mention.Heading != lecture.Title)
                 .DistinctBy(mention => mention.Id)
                 .Take(MaxPlaces)

@@ -145,9 +145,16 @@ internal sealed partial class MarkdownText
                 _headings.Add(new Heading(Level: 1, Id: "top", title));
         }
 
-        if (isIndexed && _search is not null) AddSearchText(document, markdown, _search);
-        if (isIndexed) _glossary.ScanDocument(document, linksTerms);
+        if (!isIndexed) return document;
+
+        var solutions = SolutionMarks.FindInText(markdown).ToList();
+        if (_search is not null)
+            AddSearchText(document.Descendants<LeafBlock>().Where(block => !IsSolution(block)), _search);
+        _glossary.ScanDocument(document, linksTerms, IsSolution);
         return document;
+
+        bool IsSolution(Block block) => _search?.IsInSolution == true
+            || solutions.Exists(part => part.Start <= block.Span.End && block.Span.Start <= part.End);
     }
 
     private HtmlRenderer CreateRenderer(StringWriter writer, AuthorHtml html)
@@ -268,13 +275,10 @@ internal sealed partial class MarkdownText
             inline is Formula formula ? formula.Html : WebUtility.HtmlEncode(TextOf(inline));
     }
 
-    private static void AddSearchText(MarkdownDocument document, string markdown, SearchRecords search)
+    private static void AddSearchText(IEnumerable<LeafBlock> blocks, SearchRecords search)
     {
-        var solutions = SolutionMarks.FindInText(markdown).ToList();
-        foreach (var block in document.Descendants<LeafBlock>())
+        foreach (var block in blocks)
         {
-            if (solutions.Exists(part => part.Start <= block.Span.End && block.Span.Start <= part.End)) continue;
-
             if (block is HeadingBlock heading)
                 search.BeginSection(GetHeadingText(heading), heading.GetAttributes().Id ?? "");
             else if (block is HtmlBlock html)

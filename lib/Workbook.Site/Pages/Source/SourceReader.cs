@@ -46,14 +46,32 @@ internal sealed partial class SourceReader
 
     private static IEnumerable<SearchRecord> IndexTypes(string path, SyntaxNode root)
     {
-        foreach (var type in root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>())
+        var types = root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>();
+        foreach (var type in types.Where(type => type is not ExtensionBlockDeclarationSyntax))
         {
-            var line = type.SyntaxTree.GetLineSpan(type.Identifier.Span).StartLinePosition.Line + 1;
             var name = $"{KeywordOf(type)} {type.Identifier.ValueText}";
+            var id = $"L{LineOf(type.Identifier)}";
+            var members = ListMembers(type).DistinctBy(member => member.ValueText);
             yield return new SearchRecord(
-                SourcePlace.PageOf(path), Path.GetFileName(path), name, $"L{line}", ReadSummary(type), Code: "");
+                SourcePlace.PageOf(path), Path.GetFileName(path), name, id, ReadSummary(type), Code: "")
+            {
+                Members = string.Join(' ', members.Select(member => $"{member.ValueText}:{LineOf(member)}")),
+            };
         }
     }
+
+    /// <summary>The names of a type's methods and public properties.</summary>
+    private static IEnumerable<SyntaxToken> ListMembers(SyntaxNode type) =>
+        type.ChildNodes().SelectMany(member => member switch
+        {
+            MethodDeclarationSyntax method => [method.Identifier],
+            PropertyDeclarationSyntax property when property.Modifiers.Any(SyntaxKind.PublicKeyword) =>
+                [property.Identifier],
+            ExtensionBlockDeclarationSyntax => ListMembers(member),
+            _ => [],
+        });
+
+    private static int LineOf(SyntaxToken name) => name.GetLocation().GetLineSpan().StartLinePosition.Line + 1;
 
     private static string KeywordOf(BaseTypeDeclarationSyntax type) => type switch
     {

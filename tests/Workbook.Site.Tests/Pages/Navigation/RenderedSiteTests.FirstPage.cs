@@ -183,8 +183,10 @@ public sealed partial class RenderedSiteTests
     [Fact]
     public async Task The_search_counts_all_places_with_a_word_and_all_their_pages()
     {
-        var places = SearchIndex.Read(Path.Combine(Rendered, SearchIndex.File))
+        var records = SearchIndex.Read(Path.Combine(Rendered, SearchIndex.File));
+        var places = records
             .Where(place => Regex.IsMatch($"{place.Section} {place.Text} {place.Code}", @"\bnever|Never"))
+            .Concat(records.Where(type => Regex.IsMatch(type.Members, @"\bNever:")))
             .ToList();
         await using var open = await VisitFirstPageAsync(1366, 650);
         await open.Page.ClickAsync("#find");

@@ -27,6 +27,45 @@ public sealed class SearchBrowserTests(SiteInBrowser site)
         Assert.Empty(open.RequestsElsewhere);
     }
 
+    [Theory]
+    [InlineData("RunUntilLeader", " RunUntilLeader(")]
+    [InlineData("rununtilleader", " RunUntilLeader(")]
+    [InlineData("cluster.start()", " Start(")]
+    [InlineData("raftcluster", "class RaftCluster")]
+    [InlineData("RAFTCLUSTER", "class RaftCluster")]
+    public async Task A_name_in_any_letter_case_leads_to_its_declaration_first(string words, string declaration)
+    {
+        await using var open = await SearchAsync(words);
+
+        await open.FollowAsync("#search-option-0");
+
+        Assert.Contains(declaration, await open.Page.InnerTextAsync(".listing :target"));
+        Assert.NotEmpty(await ReadMarksInSightAsync(open.Page));
+    }
+
+    [Fact]
+    public async Task The_name_of_our_language_is_a_word_and_no_prefix()
+    {
+        await using var open = await SearchAsync("C#");
+        await open.Page.WaitForSelectorAsync("#search [role=option]");
+
+        Assert.Equal(["C#"], (await open.Page.Locator("#search mark").AllInnerTextsAsync()).Distinct());
+    }
+
+    [Fact]
+    public async Task The_keyboard_goes_on_from_the_words_that_were_found()
+    {
+        await using var open = await site.OpenAsync("04-distant-figure.html");
+        await TypeAsync(open.Page, "paragraph 29 tells");
+        await open.FollowAsync("#search [role=option][href*='04-distant-figure']");
+        await ReadMarksInSightAsync(open.Page);
+
+        await open.Page.Keyboard.PressAsync("Tab");
+
+        await Assertions.Expect(open.Page.Locator("#cell-guess input").First).ToBeFocusedAsync();
+        Assert.Contains("29", await ReadMarksInSightAsync(open.Page));
+    }
+
     [Fact]
     public async Task Lectures_come_before_the_types_of_the_library()
     {

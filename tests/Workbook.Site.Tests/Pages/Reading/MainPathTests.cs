@@ -86,6 +86,46 @@ public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLec
         Assert.Empty(open.Complaints);
     }
 
+    [Theory]
+    [InlineData("reload")]
+    [InlineData("another page")]
+    [InlineData("another section")]
+    public async Task The_reader_returns_to_their_place_and_not_to_the_section_in_the_address(string detour)
+    {
+        await using var open = await OpenAsync("#own-words");
+        var page = open.Page;
+        await page.EvaluateAsync("history.scrollRestoration = 'auto'");
+        await page.ClickAsync("#the-end");
+        var paragraph = page.GetByText("Paragraph 11 tells").Last;
+        await paragraph.EvaluateAsync("text => text.scrollIntoView({ behavior: 'instant', block: 'center' })");
+        var place = await MeasureAsync();
+
+        if (detour == "reload")
+        {
+            await page.ReloadAsync();
+        }
+        else
+        {
+            var address = detour == "another page" ? "index.html" : "#going-further";
+            await open.LeaveAsync(() => page.EvaluateAsync("address => location.assign(address)", address));
+            await open.LeaveAsync(() => page.EvaluateAsync("history.back()"));
+        }
+
+        Assert.InRange(await MeasureAsync(), place - 3, place + 3);
+        await Expect(paragraph).ToBeInViewportAsync();
+
+        Task<double> MeasureAsync() => paragraph.EvaluateAsync<double>("""
+            async text => {
+              await document.fonts.ready;
+              for (let top; top !== scrollY;) {
+                top = scrollY;
+                await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
+              }
+              return text.getBoundingClientRect().top;
+            }
+            """);
+    }
+
     [Fact]
     public async Task Without_scripts_a_click_opens_a_section_and_paper_has_them_all()
     {

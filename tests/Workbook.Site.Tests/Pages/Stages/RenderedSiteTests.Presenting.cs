@@ -88,6 +88,19 @@ public sealed partial class RenderedSiteTests
         Assert.Empty(open.Complaints);
     }
 
+    [Fact]
+    public async Task An_address_without_a_name_offers_the_stages_by_their_titles_and_is_no_error()
+    {
+        await using var open = await PresentAsync("07-raft-logs.html", "?stage=");
+        var links = open.Page.Locator(".presented a[href^='?stage=log.']");
+        await links.First.WaitForAsync();
+
+        await Assertions.Expect(open.Page.GetByRole(AriaRole.Alert)).ToHaveCountAsync(0);
+        Assert.DoesNotContain("log.a787ffad", await open.Page.InnerTextAsync(".presented"));
+        await open.FollowAsync(".presented a[href^='?stage=log.'] >> nth=0");
+        await Assertions.Expect(open.Page.Locator(".slide .wb-stage")).ToBeVisibleAsync();
+    }
+
     [Theory]
     [InlineData(null, "works only on your computer")]
     [InlineData("https://example.org/course/05-raft.html", "leads to the published site")]

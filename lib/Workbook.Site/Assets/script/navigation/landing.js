@@ -44,6 +44,18 @@ import { findBestPassage, findWords } from "./word-matches.js";
     if (CSS.highlights) CSS.highlights.set("found", new Highlight(...matches.map(toRange)));
     else getSelection().setBaseAndExtent(words.startContainer, words.startOffset, words.endContainer, words.endOffset);
     scrollToWords(words);
+    focusAt(words.startContainer.parentElement);
+  }
+
+  // The keyboard and a screen reader go on from the words. A link in focus would show its tip.
+  /** @param {HTMLElement} holder */
+  function focusAt(holder) {
+    const part = holder.closest("a")?.parentElement ?? holder;
+    if (!part.matches("summary, [tabindex]")) {
+      part.tabIndex = -1;
+      part.addEventListener("blur", () => part.removeAttribute("tabindex"), { once: true });
+    }
+    part.focus({ preventScroll: true, focusVisible: false });
   }
 
   /** @param {Range} words */

@@ -9,10 +9,13 @@ const fillerWords = new Set(`a about an and are as at avoid be better between by
   should than that the their there this to use used versus vs was we what whats when where which who why will with
   work works would you`.split(/\s+/));
 
-const wordsOfQuery = text => text.toLowerCase()
+// "C#" and "F#" are words, and not the prefixes "c" and "f".
+/** @type {(text: string) => string[]} */
+export const splitWords = text => text.match(/\b[CcFf]#|[\p{L}\p{N}]+/gu) ?? [];
+
+const wordsOfQuery = text => splitWords(text.toLowerCase()
   .replace(/\w+n['’]t\b/g, "")
-  .replace(/\b2pc\b/g, "two-phase commit")
-  .match(/[\p{L}\p{N}]+/gu) ?? [];
+  .replace(/\b2pc\b/g, "two-phase commit"));
 const keywordsOf = text => wordsOfQuery(text).filter(word => !fillerWords.has(word));
 // The search completes words, so "crash" also finds "crashes" and "crashed".
 const stemOf = word => word.replace(/^(.{4,}?)(ing|ed|ies|ures?|s)$/, "$1").replace(/(?<=sh|ch|ss)e$/, "");

@@ -1,7 +1,8 @@
 import { downloadButton, downloadMeter } from "../loading/download-views.js";
 import { downloads } from "../loading/downloads.js";
 import { element, siteFolder } from "../element.js";
-import { hasPhrase, removeDuplicates, topicsOf, withQuestions } from "./search-questions.js";
+import { createMemberSearch } from "./search-members.js";
+import { hasPhrase, removeDuplicates, splitWords, topicsOf, withQuestions } from "./search-questions.js";
 import { findBestPassage, findWords } from "./word-matches.js";
 /* global MiniSearch */
 
@@ -97,11 +98,19 @@ import { findBestPassage, findWords } from "./word-matches.js";
       return { id, address, title, section, text, code, href, isLecture, isTop, isExample: examples.includes(href) };
     });
 
+    const findMembers = createMemberSearch(documents, records.map(record => record[5]));
+
     const toPlace = ({ id, terms, score }) => ({ ...documents[id], terms, score });
     const createSearch = engine => {
       const answerQuery = withQuestions((words, searchOptions) =>
         engine(words, searchOptions).map(toPlace).filter(holdsItsTerms));
-      return words => sortPlaces(answerQuery(words), words);
+      return words => {
+        const places = answerQuery(words);
+        // A section or a type of that name comes before a member.
+        const isHeading = places.some(({ section }) => hasPhrase(section, splitWords(words)));
+        const members = findMembers(words);
+        return sortPlaces(isHeading ? [...places, ...members] : [...members, ...places], words);
+      };
     };
     const searchSubstrings = createSearch(createPlainEngine(documents));
     const searchInEnglish = window.MiniSearch ? createSearch(createRankingEngine(documents)) : searchSubstrings;
@@ -128,7 +137,7 @@ import { findBestPassage, findWords } from "./word-matches.js";
   // MIT's test names end with the lab's number and part, which change over the years. So a pasted
   // "--- FAIL: TestFigure83C (31.2s)" is a search for "TestFigure8".
   function findTestName(words) {
-    return words.match(/\b(Test[A-Z]\w*)\d[A-D]\b/)?.[1];
+    return words.match(/\b(Test[A-Z]\w*)\d[A-D]\b/i)?.[1];
   }
 
   // A Chinese term leads to the lectures about it, each at its best place for the English term.
@@ -151,13 +160,20 @@ import { findBestPassage, findWords } from "./word-matches.js";
   }
 
   // Prose comes before code, and code before the library's sources, unless the reader typed a
-  // type's name. Within each, lectures come first, unless the reader typed a page's name. Another
+  // name from them. Within each, lectures come first, unless the reader typed a page's name. Another
   // page with the exact phrase beats a lecture that lacks it.
   function sortPlaces(places, words) {
-    const queryWords = words.match(/[\p{L}\p{N}]+/gu) ?? [];
+    const queryWords = splitWords(words);
     const isSource = ({ address }) => address.startsWith("source/");
+    // "raftcluster" can only be a name, but "lease" is a word, and so is the method "Crash".
+    const isCompound = name => /[a-z\d][A-Z]/.test(name);
+    const isNamed = ({ section, member }) => {
+      if (member) return member.isQualified || isCompound(member.name);
+      const name = section.slice(-words.length - 1);
+      return isCompound(name) ? name.toLowerCase() === ` ${words.toLowerCase()}` : name === ` ${words}`;
+    };
     const tierOf = place => {
-      if (isSource(place)) return place.section.endsWith(` ${words}`) ? tiers.prose : tiers.source;
+      if (isSource(place)) return isNamed(place) ? tiers.prose : tiers.source;
       return place.code ? tiers.code : tiers.prose;
     };
     const rankOf = place => {
@@ -173,15 +189,17 @@ import { findBestPassage, findWords } from "./word-matches.js";
   }
 
   function createRankingEngine(documents) {
+    // The engine's own rule would take the # from "C#".
+    const tokenize = text => text.match(/\b[CcFf]#|[^\s\p{Z}\p{P}]+/gu) ?? [];
     // RaftCluster is found by its parts, too.
-    const tokenizeNames = text => MiniSearch.getDefault("tokenize")(text).flatMap(word => {
+    const tokenizeNames = text => tokenize(text).flatMap(word => {
       const parts = word.split(/(?<=[a-z\d])(?=[A-Z])/);
       return parts.length > 1 ? [word, ...parts] : [word];
     });
     const index = new MiniSearch({
       fields: ["title", "section", "text", "code"], tokenize: tokenizeNames,
       searchOptions: {
-        tokenize: MiniSearch.getDefault("tokenize"),
+        tokenize,
         combineWith: "AND",
         prefix: true,
         boostDocument: (number, term) => weightOf(documents[number], term),

@@ -107,6 +107,7 @@ function createFigureDrawer() {
     const columnCount = layout.grid?.columns ?? new Set(xAxisNames.map(name => String(layout[name].domain))).size;
     const legendLines = data.filter(trace => trace.name && trace.showlegend !== false).length;
     if (isNarrow) adaptToPhone(plot, pageLayout, { columnCount, legendLines, hasTemplate });
+    wrapBarNames(plot, data, pageLayout, availableWidth);
     if (layout.title?.text) {
       pageLayout.title = fitTitle(layout.title, paperWidth ?? (plot.clientWidth || innerWidth));
       makeRoomForTitle(pageLayout);
@@ -139,6 +140,35 @@ function createFigureDrawer() {
     if (legendLines > 2) layout.height = parseInt(plot.style.minHeight) + legendLineHeight * (legendLines - 2);
     if (!hasTemplate)
       layout.legend = { ...layout.legend, orientation: "h", x: 0, xanchor: "left", y: -0.28, yanchor: "top" };
+  }
+
+  // Long names beside horizontal bars get several lines, so that the bars keep half of the width.
+  function wrapBarNames(plot, data, layout, plotWidth) {
+    const letterWidth = 7.5;
+    const lineHeight = 17;
+    const maxLines = 5;
+    const bars = data.filter(({ type, orientation, yaxis = "y" }) =>
+      type === "bar" && orientation === "h" && yaxis === "y");
+    const names = [...new Set(bars.flatMap(({ y }) => y))].filter(name => typeof name === "string");
+    if (layout.yaxis?.labelalias || layout.yaxis?.ticktext || names.some(name => name.includes("<"))) return;
+
+    // An entity such as &amp; is one letter. A line ends at a space if it can.
+    const maxLetters = Math.max(10, Math.floor(plotWidth / 2 / letterWidth) - 2);
+    const letters = `(?:&#?\\w+;|(?!&#?\\w+;).){1,${maxLetters}}`;
+    const linePattern = new RegExp(`(?!\\s)(?:${letters}(?=\\s|$)|${letters})`, "gu");
+    const linesByName = new Map(names.map(name => {
+      const lines = name.match(linePattern) ?? [name];
+      // Names often differ only at their ends.
+      return [name, lines.length > maxLines ? [...lines.slice(0, maxLines - 2), "…", lines.at(-1)] : lines];
+    }));
+    const lineCount = Math.max(...[...linesByName.values()].map(lines => lines.length));
+    if (lineCount <= 1) return;
+
+    const labelalias = Object.fromEntries([...linesByName].map(([name, lines]) => [name, lines.join("<br>")]));
+    layout.yaxis = { ...layout.yaxis, labelalias };
+    const margins = 120;
+    const neededHeight = margins + names.length * (lineCount * lineHeight + 6);
+    if (neededHeight > (layout.height ?? plot.clientHeight)) layout.height = neededHeight;
   }
 
   // A title that is too wide gets smaller letters, or two lines if one would make them too small.

@@ -1,15 +1,44 @@
 import { fragmentId, isRendered, openFolds } from "../element.js";
 
 (function folded() {
+  const findTarget = () => document.getElementById(fragmentId(location.hash));
   // A link into something folded opens it.
-  const revealTarget = () => {
-    const target = document.getElementById(fragmentId(location.hash));
+  function revealTarget() {
+    const target = findTarget();
     if (!target) return;
     openFolds(target);
     target.scrollIntoView();
-  };
-  addEventListener("hashchange", revealTarget);
-  if (location.hash) revealTarget();
+  }
+
+  // After a reload or Back, the browser returns to the reader's place, whatever the address names.
+  // That place is right only if the same folds are open. A fold is known by its summary, too, so
+  // that a changed page opens no other fold.
+  const storageKey = `workbook.folds ${location.pathname}`;
+  const foldsByName = new Map([...document.querySelectorAll("main details")]
+    .map((fold, index) => [`${index} ${fold.querySelector("summary")?.textContent}`, fold]));
+  function restoreFolds() {
+    try {
+      const names = JSON.parse(sessionStorage.getItem(storageKey));
+      for (const [name, fold] of foldsByName) fold.open ||= names?.includes(name);
+      // The page that the reader has left may have been only a placeholder (WaitingPage.cs).
+      return names !== null;
+    } catch {
+      return true;
+    }
+  }
+  addEventListener("pagehide", () => {
+    const names = [...foldsByName].filter(([, fold]) => fold.open).map(([name]) => name);
+    try {
+      sessionStorage.setItem(storageKey, JSON.stringify(names));
+    } catch { /* the storage is full or forbidden */ }
+  });
+
+  const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  const isReturn = ["reload", "back_forward"].includes(arrival?.type) && history.scrollRestoration === "auto";
+  const isRestored = isReturn && restoreFolds();
+  if (!isRestored) revealTarget();
+  // Back within the page also changes the hash. So an unfolded target is left to the browser.
+  addEventListener("hashchange", () => { if (findTarget()?.closest("details:not([open])")) revealTarget(); });
   // A link to the address that the page already has causes no "hashchange".
   document.addEventListener("click", event => {
     if (location.hash && event.target.closest("a")?.href === location.href) revealTarget();

@@ -13,7 +13,7 @@ export function present() {
   const query = new URLSearchParams(location.search);
   const name = query.get("stage");
   const stage = namedStages.get(name);
-  if (!stage) return listStages();
+  if (!stage) return listStages({ hasWrongName: Boolean(name) });
   const { all: scenarios } = stage.guide;
   const scenarioName = query.get("scenario") ?? "1";
   const scenario = scenarios[scenarioNames(stage).indexOf(scenarioName)] ?? scenarios[Number(scenarioName) - 1];
@@ -34,14 +34,15 @@ const createWholePageLink = (hash = "") => element("a",
 const createSlideButton = (text, onclick, attributes = {}) =>
   Object.assign(element("button", { type: "button", ...attributes }, text), { onclick });
 
-function listStages() {
+function listStages({ hasWrongName }) {
   const items = [...namedStages].map(([name, { data, isSmall }]) => {
-    const link = element("a", { href: `?stage=${encodeURIComponent(name)}` }, name);
     const { title } = isSmall ? data.scenarios[0] : data;
-    return element("li", {}, link, `: ${title.replaceAll("**", "")}`);
+    return element("li", {}, element("a", { href: `?stage=${encodeURIComponent(name)}` }, title.replaceAll("**", "")));
   });
+  let invitation = items.length > 0 ? "Choose a stage to present." : "This page has no stages.";
+  if (hasWrongName) invitation = "This page has no stage of that name, so choose from this list.";
   document.body.append(element("main", { class: "presented" },
-    element("p", { role: "alert" }, "This page has no stage of that name, so choose from this list."),
+    element("p", hasWrongName ? { role: "alert" } : {}, invitation),
     element("ul", {}, ...items, element("li", {}, createWholePageLink()))));
 }
 

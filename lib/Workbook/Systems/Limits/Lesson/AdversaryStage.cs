@@ -105,11 +105,11 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
         round with { Note = "spoiled", Hue = Hue.Gold, Finality = Finality.Final };
 
     /// <summary>A scoreboard with the safety property, and the adversary's score.</summary>
-    private protected Scoreboard CreateScoreboard(string safetyProperty, string roundsNoun) => new(
+    private protected Scoreboard CreateScoreboard(string safetyProperty, string roundNoun) => new(
         safetyProperty,
         Violation is null,
         ($"{Adversary.HeldMessages.Count}", "held"),
-        ($"{SpoiledRounds.Count}", $"{roundsNoun} spoiled"));
+        ($"{SpoiledRounds.Count}", SpoiledRounds.Count == 1 ? $"{roundNoun} spoiled" : $"{roundNoun}s spoiled"));
 
     /// <summary>Boots the cluster, with its first attempt under way.</summary>
     private protected abstract TCluster BootCluster(Schedule schedule, TRules rules);

@@ -61,7 +61,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             }),
     ];
 
-    protected internal override Scoreboard Score => CreateScoreboard("At most one value is chosen.", "attempts");
+    protected internal override Scoreboard Score => CreateScoreboard("At most one value is chosen.", "attempt");
 
     protected internal override string VisibleMachines => "p1 p2 a1 a2 a3";
 

@@ -61,7 +61,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
             }),
     ];
 
-    protected internal override Scoreboard Score => CreateScoreboard("No term has two leaders.", "terms");
+    protected internal override Scoreboard Score => CreateScoreboard("No term has two leaders.", "term");
 
     protected internal override string VisibleMachines => "s1 s2 s3";
 
