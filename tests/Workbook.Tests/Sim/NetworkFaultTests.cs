@@ -34,7 +34,7 @@ public sealed class NetworkFaultTests
         run.Plan([new SlowNetworkFault(15.Milliseconds(), 20.Milliseconds(), 10)]);
         run.RunFor(1.Seconds());
         Assert.Equal([(1, 20), (4, 50), (5, 60), (2, 120), (3, 130)], run.Process<Counter>("b").Heard);
-        Assert.DoesNotContain(run.Trace, record => $"{record}".Contains(" 1 times", StringComparison.Ordinal));
+        Assert.DoesNotContain(run.Trace.Lines, line => line.Contains(" 1 times", StringComparison.Ordinal));
     }
 
     [Theory, InlineData(false), InlineData(true)]

@@ -125,6 +125,23 @@ public sealed partial class RenderedSiteTests
         Assert.Equal(0, await open.Page.EvaluateAsync<int>("scrollY"));
     }
 
+    [Theory]
+    [InlineData("03-gfs.html")]
+    [InlineData("13-spanner.html")]
+    [InlineData("15-spark.html")]
+    [InlineData("19-bitcoin.html")]
+    public async Task On_a_short_phone_the_first_screen_has_the_button_of_its_story(string name)
+    {
+        await using var open = await OpenStillAsync(name, 390, 664, ColorScheme.Light);
+        var button = OnStage(open, ".sg-offers > button");
+
+        var box = (await button.First.BoundingBoxAsync())!;
+        Assert.InRange(box.Y + box.Height, box.Height, 664);
+        await open.Page.Mouse.ClickAsync(box.X + box.Width / 2, box.Y + box.Height / 2);
+
+        await Assertions.Expect(open.Page.Locator(".wb-stage.sg-words-stick")).ToHaveCountAsync(1);
+    }
+
     /// <summary>Bitcoin's picture shrinks and grows while its steps play.</summary>
     [Fact]
     public async Task On_a_short_phone_a_growing_picture_stays_in_sight_and_scrolling_brings_the_bar_back()
