@@ -61,9 +61,12 @@ import { findBestPassage, findWords } from "./word-matches.js";
   /** @param {Range} words */
   function scrollToWords(words) {
     const holder = words.startContainer.parentElement;
-    // A heading has its own place in the window, which leaves room for what follows it.
-    if (holder.closest(headingSelector)) return;
     openFolds(holder);
+    // A heading has its own place in the window, which leaves room for what follows it.
+    const heading = holder.closest(headingSelector);
+    if (heading) return heading.scrollIntoView({ behavior: "instant" });
+    // "Write it yourself" hides its details until the reader begins (protocol.js).
+    if (!isRendered(holder)) holder.closest(".not-begun")?.classList.remove("not-begun");
     // In a narrow window, a protocol and its check are two tabs.
     const tabs = holder.closest(".protocol")?.querySelectorAll(".protocol-tabs button");
     if (!isRendered(holder)) tabs?.[holder.closest("[data-judges]") ? 1 : 0]?.click();

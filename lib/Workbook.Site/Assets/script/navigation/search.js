@@ -104,13 +104,7 @@ import { findBestPassage, findWords } from "./word-matches.js";
     const createSearch = engine => {
       const answerQuery = withQuestions((words, searchOptions) =>
         engine(words, searchOptions).map(toPlace).filter(holdsItsTerms));
-      return words => {
-        const places = answerQuery(words);
-        // A section or a type of that name comes before a member.
-        const isHeading = places.some(({ section }) => hasPhrase(section, splitWords(words)));
-        const members = findMembers(words);
-        return sortPlaces(isHeading ? [...places, ...members] : [...members, ...places], words);
-      };
+      return words => sortPlaces([...answerQuery(words), ...findMembers(words)], words);
     };
     const searchSubstrings = createSearch(createPlainEngine(documents));
     const searchInEnglish = window.MiniSearch ? createSearch(createRankingEngine(documents)) : searchSubstrings;
@@ -176,9 +170,12 @@ import { findBestPassage, findWords } from "./word-matches.js";
       if (isSource(place)) return isNamed(place) ? tiers.prose : tiers.source;
       return place.code ? tiers.code : tiers.prose;
     };
+    // A declaration comes first, unless the course has a section about its name, such as PageRank.
+    const isTopic = places.some(place => !isSource(place) && hasPhrase(place.section, queryWords));
     const rankOf = place => {
       const { title, section, text, code, isLecture } = place;
-      if (isSource(place) || title.toLowerCase().startsWith(words.toLowerCase())) return 0;
+      if (isSource(place)) return isTopic ? 0 : -1;
+      if (title.toLowerCase().startsWith(words.toLowerCase())) return 0;
       const isExact = hasPhrase(`${section} ${text} ${code}`, queryWords);
       if (isLecture) return isExact ? 0 : 2;
       return isExact ? 1 : 3;
