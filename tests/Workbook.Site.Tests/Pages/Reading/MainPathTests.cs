@@ -108,11 +108,12 @@ public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLec
         {
             var address = detour == "another page" ? "index.html" : "#going-further";
             await open.LeaveAsync(() => page.EvaluateAsync("address => location.assign(address)", address));
+            await Expect(paragraph).Not.ToBeInViewportAsync();
             await open.LeaveAsync(() => page.EvaluateAsync("history.back()"));
         }
 
-        Assert.InRange(await MeasureAsync(), place - 3, place + 3);
         await Expect(paragraph).ToBeInViewportAsync();
+        Assert.InRange(await MeasureAsync(), place - 3, place + 3);
 
         Task<double> MeasureAsync() => paragraph.EvaluateAsync<double>("""
             async text => {
