@@ -37,8 +37,21 @@ import { fragmentId, isRendered, openFolds } from "../element.js";
   const isReturn = ["reload", "back_forward"].includes(arrival?.type) && history.scrollRestoration === "auto";
   const isRestored = isReturn && restoreFolds();
   if (!isRestored) revealTarget();
-  // Back within the page also changes the hash. So an unfolded target is left to the browser.
-  addEventListener("hashchange", () => { if (findTarget()?.closest("details:not([open])")) revealTarget(); });
+
+  // On Back within the page, Chromium may prefer the section to the reader's place. So each entry
+  // of the history notes its place, and only a new entry has none.
+  addEventListener("scrollend", () => {
+    try {
+      if (location.hash) history.replaceState({ ...history.state, scrollY }, "");
+    } catch { /* Safari refuses many changes in a row, and a sandbox may refuse all */ }
+  });
+  // The place is read at once, because the browser's own jump may overwrite it before "hashchange".
+  let notedTop;
+  addEventListener("popstate", ({ state }) => { notedTop = state?.scrollY; });
+  addEventListener("hashchange", () => {
+    if (notedTop === undefined) revealTarget();
+    else scrollTo({ top: notedTop, behavior: "instant" });
+  });
   // A link to the address that the page already has causes no "hashchange".
   document.addEventListener("click", event => {
     if (location.hash && event.target.closest("a")?.href === location.href) revealTarget();
