@@ -44,14 +44,29 @@ import { findBestPassage, findWords } from "./word-matches.js";
     if (CSS.highlights) CSS.highlights.set("found", new Highlight(...matches.map(toRange)));
     else getSelection().setBaseAndExtent(words.startContainer, words.startOffset, words.endContainer, words.endOffset);
     scrollToWords(words);
+    focusAt(words.startContainer.parentElement);
+  }
+
+  // The keyboard and a screen reader go on from the words. A link in focus would show its tip.
+  /** @param {HTMLElement} holder */
+  function focusAt(holder) {
+    const part = holder.closest("a")?.parentElement ?? holder;
+    if (!part.matches("summary, [tabindex]")) {
+      part.tabIndex = -1;
+      part.addEventListener("blur", () => part.removeAttribute("tabindex"), { once: true });
+    }
+    part.focus({ preventScroll: true, focusVisible: false });
   }
 
   /** @param {Range} words */
   function scrollToWords(words) {
     const holder = words.startContainer.parentElement;
-    // A heading has its own place in the window, which leaves room for what follows it.
-    if (holder.closest(headingSelector)) return;
     openFolds(holder);
+    // A heading has its own place in the window, which leaves room for what follows it.
+    const heading = holder.closest(headingSelector);
+    if (heading) return heading.scrollIntoView({ behavior: "instant" });
+    // "Write it yourself" hides its details until the reader begins (protocol.js).
+    if (!isRendered(holder)) holder.closest(".not-begun")?.classList.remove("not-begun");
     // In a narrow window, a protocol and its check are two tabs.
     const tabs = holder.closest(".protocol")?.querySelectorAll(".protocol-tabs button");
     if (!isRendered(holder)) tabs?.[holder.closest("[data-judges]") ? 1 : 0]?.click();
