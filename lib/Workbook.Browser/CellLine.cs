@@ -25,6 +25,8 @@ public static partial class CellLine
     /// </summary>
     private const int MaxStackBytesAfterRecursion = 40_000;
 
+    private const int InitializerMarginBytes = 20_000;
+
     /// <summary>A loop reads the clock once in so many iterations.</summary>
     private const int IterationsPerClockCheck = 256;
 
@@ -38,6 +40,9 @@ public static partial class CellLine
         + "A loop that waits for something needs an await, such as await Sleep(…).";
 
     private const string TooDeepMessage = "The calls go too deep. Does this method call itself forever?";
+
+    private const string EndlessCreationMessage =
+        "The calls go too deep. Does each object create another one here, forever?";
 
     private static readonly TimeSpan EventTimeout = TimeSpan.FromSeconds(2);
     private static readonly HashSet<(int Cell, int Line)> LinesOnFullStack = [];
@@ -71,6 +76,7 @@ public static partial class CellLine
     /// Each iteration of a function's loop calls this. It throws if one event of a lab's run does
     /// not end (<c>Labs/Harness/LabRunner.cs</c>).
     /// </summary>
+    [StackTraceHidden]
     public static void CheckLoop()
     {
         CellLoops.CountIteration();
@@ -93,11 +99,25 @@ public static partial class CellLine
     }
 
     /// <summary>Each function calls this first. It throws before the stack is full.</summary>
+    [StackTraceHidden]
     public static void CheckStack()
     {
         if (Math.Abs(GetStackTop() - _stackBottom) <= _stackLimit) return;
         LinesOnFullStack.Clear();
         throw new InsufficientExecutionStackException(TooDeepMessage);
+    }
+
+    /// <summary>
+    /// A field that creates an object calls this first, because its class may create itself
+    /// without any function. Its limit is higher, so that a recursive function is blamed first.
+    /// </summary>
+    /// <returns>Always true, so that an expression can call it.</returns>
+    [StackTraceHidden]
+    public static bool CheckInitializer(int cell, int line)
+    {
+        if (Math.Abs(GetStackTop() - _stackBottom) <= _stackLimit + InitializerMarginBytes) return true;
+        _stackLimit = MaxStackBytesAfterRecursion;
+        throw RecordPlace(new InsufficientExecutionStackException(EndlessCreationMessage), cell, line);
     }
 
     /// <summary>

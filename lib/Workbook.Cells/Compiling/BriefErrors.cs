@@ -12,6 +12,7 @@ internal static partial class BriefErrors
     internal static string Of(Compilation cell, Diagnostic error)
     {
         if (CompilerErrors.FindPortingAdvice(cell, error) is { } advice) return advice;
+        if (CompilerErrors.FindAmbiguityAdvice(error) is { } choice) return choice;
 
         var message = QualifierPattern().Replace(error.GetMessage(CultureInfo.InvariantCulture), "");
         var quotedNames = QuotedNamePattern().Matches(message).Select(match => match.Groups[1].Value).ToList();

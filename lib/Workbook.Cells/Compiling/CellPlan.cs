@@ -178,8 +178,30 @@ internal sealed class CellPlan
         if (!sharedMembers.TrueForAll(member => member is BaseTypeDeclarationSyntax)) return cell.ToFullString();
 
         // A shared class may use the cell's other classes.
-        var changes = cell.Members
-            .Where(member => sharedMembers.Count == 0 || member is not BaseTypeDeclarationSyntax)
+        return RemoveMembers(
+            cell, cell.Members.Where(member => sharedMembers.Count == 0 || member is not BaseTypeDeclarationSyntax));
+    }
+
+    /// <summary>The earlier cells of which a cell needs at most the <c>using</c> lines.</summary>
+    internal IReadOnlyList<int> ListUnusedCells(int number) =>
+    [
+        .. Enumerable.Range(0, number).Except(ListInputs(number))
+            .Where(cell => !_cells[cell].ListDirectives().Any(NamesFile)),
+    ];
+
+    /// <summary>A cell up to its last <c>using</c> line.</summary>
+    internal string KeepUsings(int number) =>
+        _cells[number].Usings is [.., var last] ? _cells[number].ToFullString()[..last.Span.End] : "";
+
+    /// <summary>A cell without the lab's test at its end, whose result only that cell shows.</summary>
+    internal string RemoveFinalTest(int number) => RemoveMembers(
+        _cells[number],
+        _cells[number].Members.TakeLast(1).OfType<GlobalStatementSyntax>()
+            .Where(statement => LabTools.TestClassNames.Contains(statement.GetFirstToken().ValueText)));
+
+    private static string RemoveMembers(CompilationUnitSyntax cell, IEnumerable<MemberDeclarationSyntax> members)
+    {
+        var changes = members
             .Select(member => new TextChange(member.Span, new string('\n', member.ToString().Count('\n'))));
         return cell.SyntaxTree.GetText().WithChanges(changes).ToString();
     }
@@ -242,14 +264,11 @@ internal sealed class CellPlan
     /// </summary>
     private static bool IsNeededByAll(CompilationUnitSyntax cell) => !AsksForPackage(cell) && HasImports(cell);
 
-    private static bool HasImports(CompilationUnitSyntax cell)
-    {
-        return cell.Usings.Any(line => !IsForCharts(line)) || cell.ListDirectives().Any(NamesFile);
+    private static bool HasImports(CompilationUnitSyntax cell) =>
+        cell.Usings.Any(line => !IsForCharts(line)) || cell.ListDirectives().Any(NamesFile);
 
-        static bool NamesFile(DirectiveTriviaSyntax line) =>
-            line is ReferenceDirectiveTriviaSyntax or LoadDirectiveTriviaSyntax
-            || CellImports.FindPath(line) is not null;
-    }
+    private static bool NamesFile(DirectiveTriviaSyntax line) =>
+        line is ReferenceDirectiveTriviaSyntax or LoadDirectiveTriviaSyntax || CellImports.FindPath(line) is not null;
 
     /// <summary>
     /// The earlier cells whose <c>using</c> lines this cell needs to draw a chart. Cells without a

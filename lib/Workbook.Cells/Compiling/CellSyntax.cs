@@ -7,7 +7,9 @@ namespace Workbook.Cells;
 /// <summary>Asks C#'s parser about a cell, so that no comment or string passes for code.</summary>
 internal static class CellSyntax
 {
-    private static readonly CSharpParseOptions Options = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
+    /// <summary>The symbols are those of a debug build, so <c>Debug.Assert</c> is not left out.</summary>
+    internal static readonly CSharpParseOptions Options =
+        new(LanguageVersion.Latest, kind: SourceCodeKind.Script, preprocessorSymbols: ["DEBUG", "TRACE"]);
 
     internal static CompilationUnitSyntax Parse(string source) =>
         CSharpSyntaxTree.ParseText(source, Options).GetCompilationUnitRoot();

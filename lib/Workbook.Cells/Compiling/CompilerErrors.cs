@@ -39,6 +39,19 @@ internal static partial class CompilerErrors
     internal static string? FindPortingAdvice(Compilation cell, Diagnostic error) =>
         PolyglotAdvice.Find(error) ?? ChartAdvice.Find(cell, error);
 
+    /// <summary>Advice on a name that two imported namespaces have; otherwise null.</summary>
+    internal static string? FindAmbiguityAdvice(Diagnostic error)
+    {
+        if (error.Id != "CS0104" || MessageOf(error).Split('\'') is not [_, var name, _, var first, _, var second, _])
+            return null;
+        if (name.Contains('<', StringComparison.Ordinal)) return null;
+
+        // The library's type is the likelier one, such as Process after `using System.Diagnostics;`.
+        var likely = second.StartsWith("Workbook.", StringComparison.Ordinal) ? second : first;
+        return $"'{name}' can mean {first} or {second}. "
+            + $"Choose one with a line at the top, such as `using {name} = {likely};`.";
+    }
+
     /// <summary>Advice on C# that works in programs but not in cells; otherwise null.</summary>
     private static string? FindScriptAdvice(Diagnostic error) => error.Id switch
     {
@@ -81,6 +94,7 @@ internal static partial class CompilerErrors
         // The compiler calls a file binary if its resolver can't decode it.
         "CS2015" => TextFile.DescribeProblem(FileNameOf(error)),
         _ when (FindScriptAdvice(error) ?? FindPortingAdvice(cell, error)) is { } advice => advice,
+        _ when FindAmbiguityAdvice(error) is { } advice => advice,
         _ when MissingUsing.SuggestUsing(cell, error) is { Length: > 0 } hint => $"{MessageOf(error)}.{hint}",
         _ when KnownNames.Suggest(cell, error) is { Length: > 0 } hint => $"{MessageOf(error)}.{hint}",
         _ => null,

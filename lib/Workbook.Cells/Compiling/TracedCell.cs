@@ -74,6 +74,11 @@ internal sealed class TracedCell
                 VisitResult(body, ReturnsValue(lambda));
                 Insert(body.Span.End, ";" + _epilogue);
                 break;
+            case EqualsValueClauseSyntax { Value: var value } initializer when CreatesObjectForField(initializer):
+                Insert(value.SpanStart, $"{Tracer}.CheckInitializer({_cellNumber},{LineOf(value)})?(");
+                Visit(value, tracksLine);
+                Insert(value.Span.End, "):throw null");
+                break;
             case StatementSyntax statement when tracksLine:
                 VisitStatement(statement);
                 break;
@@ -173,6 +178,13 @@ internal sealed class TracedCell
         var call = argumentList?.Parent as InvocationExpressionSyntax;
         return (call?.Expression as MemberAccessExpressionSyntax)?.Name.Identifier.Text;
     }
+
+    /// <summary>Whether a class's field or property gets a value that may need the class itself.</summary>
+    private static bool CreatesObjectForField(EqualsValueClauseSyntax initializer) =>
+        initializer.Parent is PropertyDeclarationSyntax { Parent: TypeDeclarationSyntax }
+            or VariableDeclaratorSyntax { Parent.Parent: FieldDeclarationSyntax { Parent: TypeDeclarationSyntax } }
+        && initializer.Value is not InitializerExpressionSyntax
+        && initializer.DescendantNodes(node => !IsFunction(node)).OfType<BaseObjectCreationExpressionSyntax>().Any();
 
     private static bool IsFunction(SyntaxNode? node) => node is BaseMethodDeclarationSyntax
         or AccessorDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax;

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Workbook.Cells;
 
 /// <summary>
@@ -12,6 +14,7 @@ public static class CellLoops
     private static int _iterations;
 
     /// <summary>Each iteration of a loop calls this. It throws what the library throws.</summary>
+    [StackTraceHidden]
     public static void CountIteration()
     {
         _iterations++;

@@ -1,12 +1,9 @@
 using System.Reflection;
 using System.Security.Cryptography;
-using Workbook.Clusters;
-using Workbook.Data;
+using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
-using Workbook.KeyValue;
 using Workbook.Labs;
 using Workbook.Raft;
-using Workbook.ShardedKeyValue;
 using Workbook.Sim;
 using Regex = System.Text.RegularExpressions.Regex;
 
@@ -42,32 +39,11 @@ internal static class GradedLabs
     private const string ClerkClass = "MyClerk";
     private const string ServerClass = "MyServer";
 
-    /// <summary>
-    /// The library's types that a solution is written with, besides messages and enums. None of
-    /// them does a part of a lab, or leads to a type that does.
-    /// </summary>
-    private static readonly Type[] Tools =
-    [
-        typeof(LabCoordinator), typeof(LabWorker), typeof(RaftPeer), typeof(ReplicatedService), typeof(Clerk),
-        typeof(Process), typeof(Sender), typeof(Caller), typeof(NodeId), typeof(Instant), typeof(Durations),
-        typeof(DiskExtensions), typeof(StateJson),
-        typeof(Rng), typeof(Delay), typeof(TimerHandle), typeof(AttemptGroup), typeof(NoteText), typeof(IDisk),
-        typeof(Journal<>), typeof(IRequest<>),
-        typeof(TraceEvent), typeof(NodeHalted), typeof(RoleChange),
-        typeof(AssertionException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
-        typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),
-        typeof(ShardServerState), typeof(StoredShard), typeof(OutgoingShard), typeof(ArrivedShard),
-        typeof(FollowerOfTerm), typeof(CandidateOfTerm), typeof(LeaderOfTerm),
-        typeof(VersionClerk), typeof(LabLock), typeof(BankServer),
-        typeof(Transactions.Cell), typeof(Transactions.Step), typeof(Transactions.Share),
-    ];
-
-    private static readonly Assembly[] Assemblies = [typeof(Lab1).Assembly, typeof(Message).Assembly];
+    /// <summary>The library and its engine, which submissions are compiled against.</summary>
+    internal static readonly Assembly[] Assemblies = [typeof(Lab1).Assembly, typeof(Message).Assembly];
 
     internal static IReadOnlyList<GradedLab> All { get; } =
         [DefineLab1(), DefineLab2(), DefineLab3(), DefineLab4(), DefineLockLab(), DefineCommitLab()];
-
-    internal static LabLibrary Library { get; } = new(Assemblies, [.. Tools, .. FindMessagesAndEnums()]);
 
     /// <summary>The names of the classes that any lab tests.</summary>
     internal static IEnumerable<string> ClassNames => All
@@ -80,7 +56,7 @@ internal static class GradedLabs
         get
         {
             const int GuidBytes = 16;
-            var versionIds = Assemblies.Append(typeof(GradedLabs).Assembly)
+            var versionIds = Assemblies.Append(typeof(GradedLabs).Assembly).Append(typeof(AllowedCode).Assembly)
                 .SelectMany(assembly => assembly.ManifestModule.ModuleVersionId.ToByteArray());
             var hash = SHA256.HashData([.. versionIds]);
             return new(hash[..GuidBytes]);
@@ -156,10 +132,6 @@ internal static class GradedLabs
     }
 
     internal static string JoinNames(IEnumerable<GradedLab> labs) => string.Join(", ", labs.Select(lab => lab.Name));
-
-    private static IEnumerable<Type> FindMessagesAndEnums() => Assemblies
-        .SelectMany(assembly => assembly.GetExportedTypes())
-        .Where(type => type.IsEnum || type.IsAssignableTo(typeof(Message)));
 
     private static GradedLab DefineLab1()
     {

@@ -5,7 +5,7 @@ namespace Workbook.Cli.Grading;
 
 /// <summary>
 /// Reports as lines of JSON, on the standard output of a submission's process. They are not signed,
-/// because the key would have to be in that process. <see cref="AllowedCode"/> and
+/// because the key would have to be in that process. <see cref="Cells.AllowedCode"/> and
 /// <see cref="Sandbox"/> keep the submission away from the pipe instead.
 /// </summary>
 internal static class ReportLines

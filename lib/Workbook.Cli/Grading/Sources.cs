@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Text;
+using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Grading;
@@ -11,12 +12,6 @@ namespace Workbook.Cli.Grading;
 /// <param name="Files">The cells in their order, or the files of a project.</param>
 internal abstract partial record Sources(IReadOnlyList<SubmittedFile> Files)
 {
-    /// <summary>
-    /// The name of a submission's assembly. A student can't choose it, because the library shows
-    /// its internals to assemblies with certain names.
-    /// </summary>
-    internal const string AssemblyName = "Submission";
-
     protected static readonly CSharpCompilationOptions Options =
         new(OutputKind.DynamicallyLinkedLibrary, deterministic: true, concurrentBuild: false);
 
@@ -81,7 +76,7 @@ internal sealed record ProjectSources(IReadOnlyList<SubmittedFile> Files, CSharp
     internal IEnumerable<SyntaxTree> Trees => Files.Select(GetOrParseTree);
 
     internal override List<CSharpCompilation> Compile(IReadOnlyList<MetadataReference> references) =>
-        [CSharpCompilation.Create(AssemblyName, Trees, references, Options)];
+        [CSharpCompilation.Create(AllowedCode.AssemblyName, Trees, references, Options)];
 
     private SyntaxTree GetOrParseTree(SubmittedFile file)
     {
@@ -99,8 +94,6 @@ internal sealed record ProjectSources(IReadOnlyList<SubmittedFile> Files, CSharp
 internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnlyList<SubmittedFile> LoadableFiles)
     : Sources(Files)
 {
-    private static readonly CSharpParseOptions ScriptOptions = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
-
     /// <summary>The namespaces that need no using directive, besides the kernel's.</summary>
     internal IEnumerable<string> Imports { get; init; } = [];
 
@@ -115,22 +108,9 @@ internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnly
         string[] usings = [.. CellLanguage.Imports, typeof(SilentOutput).FullName!, .. Imports];
         var options = Options.WithUsings(usings).WithSourceReferenceResolver(new LoadResolver(LoadableFiles));
 
-        List<CSharpCompilation> chain = [];
-        foreach (var cell in Files.Where(cell => !string.IsNullOrWhiteSpace(cell.Text)))
-        {
-            var script = CSharpCompilation.CreateScriptCompilation(
-                $"{AssemblyName}{chain.Count}",
-                CSharpSyntaxTree.ParseText(cell.Text, ScriptOptions, cell.Name, Encoding.UTF8),
-                chain.Count == 0 ? references : null,
-                options.WithScriptClassName($"{AssemblyName}#{chain.Count}"),
-                returnType: typeof(object));
-            // The previous cell is attached afterwards. If CreateScriptCompilation got it, Roslyn
-            // would analyze that whole cell, and refuse it if it had any error.
-            var scriptInfo = script.ScriptCompilationInfo!.WithPreviousScriptCompilation(chain.LastOrDefault());
-            chain.Add(script.WithScriptCompilationInfo(scriptInfo));
-        }
-
-        return chain;
+        var cells = Files.Where(cell => !string.IsNullOrWhiteSpace(cell.Text))
+            .Select(cell => CSharpSyntaxTree.ParseText(cell.Text, CellSyntax.Options, cell.Name, Encoding.UTF8));
+        return SubmittedCells.Compile(cells, references, options);
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
+using Workbook.Labs;
 
 namespace Workbook.Cli.Grading;
 
@@ -17,41 +18,15 @@ internal sealed class StudentClasses(IReadOnlyDictionary<string, Type> typesByNa
         where TFactory : Delegate
     {
         var signature = typeof(TFactory).GetMethod(nameof(Action.Invoke))!;
-        var argumentTypes = signature.GetParameters().Select(parameter => parameter.ParameterType).ToList();
-        var constructor = FindConstructor(typesByName[name], signature.ReturnType, argumentTypes)
+        var constructor = StudentConstructor.Find(typesByName[name], signature)
             ?? throw new SubmissionException(
                 $"{name} must derive from {signature.ReturnType.Name} and keep the constructor from the skeleton.");
 
         // The factory is: (arguments) => new StudentClass(arguments, defaults).
-        var arguments = argumentTypes.ConvertAll(Expression.Parameter);
+        var arguments = signature.GetParameters().Select(given => Expression.Parameter(given.ParameterType)).ToList();
         var defaults = constructor.GetParameters().Skip(arguments.Count).Select(DefaultValueOf);
         var body = Expression.New(constructor, arguments.Concat(defaults));
         return Expression.Lambda<TFactory>(body, arguments).Compile();
-    }
-
-    private static ConstructorInfo? FindConstructor(Type type, Type baseType, List<Type> argumentTypes)
-    {
-        if (type.IsAbstract || type.ContainsGenericParameters || !type.IsSubclassOf(baseType)) return null;
-
-        return type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-            .Where(constructor => !constructor.IsPrivate && CanCall(constructor, argumentTypes))
-            .MinBy(constructor => constructor.GetParameters().Length);
-    }
-
-    private static bool CanCall(ConstructorInfo constructor, List<Type> argumentTypes)
-    {
-        var parameters = constructor.GetParameters();
-        if (parameters.Length < argumentTypes.Count) return false;
-
-        foreach (var (argumentType, parameter) in argumentTypes.Zip(parameters))
-        {
-            var canPass = argumentType.IsValueType
-                ? argumentType == parameter.ParameterType
-                : argumentType.IsAssignableTo(parameter.ParameterType);
-            if (!canPass) return false;
-        }
-
-        return parameters.Skip(argumentTypes.Count).All(parameter => parameter.HasDefaultValue);
     }
 
     private static Expression DefaultValueOf(ParameterInfo parameter) => parameter.DefaultValue is { } value

@@ -1,8 +1,10 @@
+using System.Reflection;
 using System.Xml;
 using System.Xml.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Workbook.Cells;
 
 namespace Workbook.Cli.Grading;
 
@@ -29,7 +31,7 @@ internal sealed class StudentProject
     /// <param name="mainFile">The file that declares the graded class.</param>
     /// <param name="files">The whole submission.</param>
     /// <param name="library">The library, whose own sources are not compiled again.</param>
-    internal StudentProject(SubmittedFile mainFile, IReadOnlyList<SubmittedFile> files, LabLibrary library)
+    internal StudentProject(SubmittedFile mainFile, IReadOnlyList<SubmittedFile> files, Assembly[] library)
     {
         _projects = [.. files.Where(file => file.Name.EndsWith(".csproj", StringComparison.OrdinalIgnoreCase))];
         var ownProjects = _projects.FindAll(project => FolderOf(project) == ProjectFolderOf(mainFile));
@@ -131,7 +133,7 @@ internal sealed class StudentProject
     /// The type declarations to erase: those that a file nearer to the main file has, too, and
     /// those that the library has, if it is given. The sources are sorted nearest first.
     /// </summary>
-    private List<SyntaxNodeOrToken> FindRedundantTypes(ProjectSources sources, LabLibrary? library)
+    private List<SyntaxNodeOrToken> FindRedundantTypes(ProjectSources sources, Assembly[]? library)
     {
         List<SyntaxNodeOrToken> redundantCode = [];
         var types = sources.Trees
@@ -140,7 +142,7 @@ internal sealed class StudentProject
         foreach (var sameNameTypes in types.GroupBy(FullNameOf))
         {
             var isLibraryType = library is not null
-                && library.Assemblies.Any(assembly => assembly.GetType(sameNameTypes.Key) is not null);
+                && library.Any(assembly => assembly.GetType(sameNameTypes.Key) is not null);
             List<BaseTypeDeclarationSyntax> winners = [];
             foreach (var type in sameNameTypes)
             {
@@ -197,7 +199,7 @@ internal sealed class StudentProject
     }
 
     /// <summary>These projects and all that they refer to, directly or not.</summary>
-    private List<SubmittedFile> WithReferences(List<SubmittedFile> ownProjects, LabLibrary library)
+    private List<SubmittedFile> WithReferences(List<SubmittedFile> ownProjects, Assembly[] library)
     {
         List<SubmittedFile> projects = [.. ownProjects];
         for (var index = 0; index < projects.Count; index++)
@@ -216,8 +218,8 @@ internal sealed class StudentProject
         return projects;
     }
 
-    private static bool IsLibrary(SubmittedFile project, LabLibrary library) =>
-        library.Assemblies.Any(assembly => FileNameOf(project.Name) == $"{assembly.GetName().Name}.csproj");
+    private static bool IsLibrary(SubmittedFile project, Assembly[] library) =>
+        library.Any(assembly => FileNameOf(project.Name) == $"{assembly.GetName().Name}.csproj");
 
     private static IEnumerable<string> ReadUsingItem(XElement item)
     {

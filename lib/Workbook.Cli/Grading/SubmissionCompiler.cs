@@ -5,14 +5,10 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
+using Workbook.Cells;
 using Workbook.Kernel.Notebooks;
 
 namespace Workbook.Cli.Grading;
-
-/// <summary>The library that submissions are compiled against.</summary>
-/// <param name="Assemblies">The library and its engine.</param>
-/// <param name="Tools">The only types of the library that a submission may use.</param>
-internal sealed record LabLibrary(IReadOnlyList<Assembly> Assemblies, IReadOnlyList<Type> Tools);
 
 /// <summary>A student's classes, ready to be tested.</summary>
 /// <param name="Classes">The classes, by name.</param>
@@ -39,7 +35,7 @@ internal sealed class SubmissionCompiler(GradeRequest request)
     private static readonly MetadataReference[] References =
     [
         .. AssemblyFiles.Runtime,
-        .. GradedLabs.Library.Assemblies.Append(typeof(SilentOutput).Assembly)
+        .. GradedLabs.Assemblies.Append(typeof(SilentOutput).Assembly)
             .Select(assembly => AssemblyFiles.GetReference(assembly.Location)),
     ];
 
@@ -69,14 +65,14 @@ internal sealed class SubmissionCompiler(GradeRequest request)
     }
 
     /// <summary>The file and the line, for a message.</summary>
-    internal static string DescribeLocation(Location location) => location.SourceTree is { } tree
+    private static string DescribeLocation(Location location) => location.SourceTree is { } tree
         ? $"{tree.FilePath}, line {location.GetLineSpan().StartLinePosition.Line + 1}"
         : "as a whole";
 
     private CompiledWork LoadClasses(ClassCopy copy, List<string> names)
     {
         var isInCodeFile = copy.Cells.Count == 0;
-        var project = isInCodeFile ? new StudentProject(copy.File, request.Files, GradedLabs.Library) : null;
+        var project = isInCodeFile ? new StudentProject(copy.File, request.Files, GradedLabs.Assemblies) : null;
         var candidates = project is null ? [CreateCellSources(copy.Cells)] : ListCandidateSources(copy.File, project);
         var mainClass = names[0];
 
@@ -307,13 +303,20 @@ internal sealed class SubmissionCompiler(GradeRequest request)
     /// <summary>Judges all code that was compiled, and only then loads it.</summary>
     private Dictionary<string, Type> CheckAndLoad(Attempt attempt)
     {
-        var allowedCode = new AllowedCode(GradedLabs.Library, mayUseFiles: request.IsIsolated);
+        var allowedCode = new AllowedCode([typeof(SilentOutput).FullName!], mayUseFiles: request.IsIsolated);
         var models = attempt.Compilations
             .SelectMany(compilation => compilation.SyntaxTrees.Select(tree => compilation.GetSemanticModel(tree)))
             .ToList();
-        foreach (var model in models) allowedCode.Check(model);
+        try
+        {
+            foreach (var model in models) allowedCode.Check(model);
+        }
+        catch (RefusedCodeException refusal)
+        {
+            throw new SubmissionException(refusal.Message);
+        }
 
-        var context = new AssemblyLoadContext(Sources.AssemblyName);
+        var context = new AssemblyLoadContext(AllowedCode.AssemblyName);
         var assemblies = attempt.Images.ToDictionary(
             image => image.Compilation.AssemblyName!,
             image => context.LoadFromStream(new MemoryStream(image.Code), new MemoryStream(image.Symbols)));

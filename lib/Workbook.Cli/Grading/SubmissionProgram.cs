@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Workbook.Cells;
 using Workbook.Kernel.Running.Host;
 
 namespace Workbook.Cli.Grading;
@@ -29,8 +30,7 @@ internal static class SubmissionProgram
         Console.SetIn(TextReader.Null);
         Console.SetOut(TextWriter.Null);
         Console.SetError(TextWriter.Null);
-        // A failed Debug.Assert would end the process. In a notebook, it does nothing.
-        System.Diagnostics.Trace.Listeners.Clear();
+        DebugAssertions.Enable();
         ExitWhenGraderExits(input);
         // A full heap ends the process at once. Otherwise the lab would catch the exception, and
         // blame whichever server happened to allocate last.

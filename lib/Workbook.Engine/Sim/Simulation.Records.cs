@@ -146,8 +146,11 @@ public sealed partial class Simulation
         FireWatches(record);
     }
 
-    internal void Fail(NodeId node, Exception exception) =>
-        Failure ??= new(_schedule.UnwatchedSeed, Now, node, exception.Message, exception) { Run = this };
+    internal void Fail(NodeId node, Exception exception)
+    {
+        var cause = EscapeException.FromRefusedWait(exception) ?? exception;
+        Failure ??= new(_schedule.UnwatchedSeed, Now, node, cause.Message, cause) { Run = this };
+    }
 
     private void FireWatches(in TraceRecord record)
     {

@@ -49,6 +49,19 @@ public sealed class BriefErrorsTests
         Assert.EndsWith(hint, BriefErrors.Of(cell, error));
     }
 
+    [Fact]
+    public void An_ambiguous_name_is_told_the_line_that_chooses_the_library()
+    {
+        const string Code = "using System.Diagnostics;\nusing Workbook.Sim;\nabstract class Server : Process;";
+        var options = ScriptOptions.Default.AddReferences(typeof(Sim.Process).Assembly);
+        var script = CSharpScript.Create(Code, options);
+        var error = script.Compile(TestContext.Current.CancellationToken).Single(found => found.Id == "CS0104");
+
+        var line = BriefErrors.Of(script.GetCompilation(), error).Split('`')[1];
+
+        Assert.Empty(CSharpScript.Create($"{line}\n{Code}", options).Compile(TestContext.Current.CancellationToken));
+    }
+
     [Theory]
     [InlineData("Wait();", true)]
     [InlineData("async Task Run() { await Wait(); Wait(); }", true)]

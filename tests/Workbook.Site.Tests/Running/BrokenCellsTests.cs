@@ -44,6 +44,17 @@ public sealed class BrokenCellsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_false_debug_assertion_fails_with_its_line_and_the_next_cell_runs()
+    {
+        var run = await Sketch.RunAsync(
+            _folder.Path, "using System.Diagnostics;\nvar n = 1;\nDebug.Assert(n == 1);\nDebug.Assert(n > 1);", "n");
+
+        Assert.Equal([CellOutcome.Failed, CellOutcome.Succeeded], run.Outcomes());
+        Assert.EndsWith("n > 1", run.Cells[0].Error().Message);
+        Assert.Equal("at cell 1, line 4", run.Cells[0].Error().Trace);
+    }
+
+    [Fact]
     public async Task Endless_recursion_fails_with_its_line_and_the_next_cell_runs()
     {
         var run = await Sketch.RunAsync(

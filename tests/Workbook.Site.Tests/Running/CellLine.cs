@@ -13,6 +13,8 @@ public static class CellLine
 
     public static void CheckStack() { }
 
+    public static bool CheckInitializer(int _1, int _2) => true;
+
     public static bool FilterException(Exception _1, int _2, int _3) => false;
 
     public static Exception CreateRecursionException(int _1, int _2) => new InsufficientExecutionStackException();

@@ -104,6 +104,9 @@ public sealed class RewrittenCellTests
         "await Task.Run(async () => await Get(1)) + await Task.Run(() => Get(2))",
         "Func<int> f = () => throw new Exception(n.ToString()); const int k = 1; static int s = 2; k + s",
         "switch (n) { case 0: int G() => 1; var a = G(); n = a; break; default: { break; } } n",
+        "class A { public List<int> a = new() { 1 }; public object[] b = { new() }; } new A().a[0]",
+        "class A { public object[] B { get; } = [new()]; public long c = new List<int>().Count; } new A().B.Length",
+        "record A(int N) { public (A, object) b = (null, new()); public A c = N > 0 ? new(0) : null; } new A(1).c.N",
         "while (n < 2)\n#if NEVER\nn--;\n#else\nn++;\n#endif\nn",
     ];
 

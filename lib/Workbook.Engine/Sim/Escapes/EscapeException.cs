@@ -33,6 +33,19 @@ internal sealed class EscapeException(string mistake, StackTrace? stack = null, 
 
     public MethodBase? Code { get; } = code;
 
+    /// <summary>
+    /// A browser's .NET refuses to block before a run can notice it. Null for any other exception.
+    /// </summary>
+    public static EscapeException? FromRefusedWait(Exception exception)
+    {
+        if (exception is not PlatformNotSupportedException) return null;
+
+        var isWait = CodePlace.ListMethods(new StackTrace(exception))
+            .TakeWhile(CodePlace.IsFrameworkCode)
+            .Any(method => method.Name.Contains(nameof(Task.Wait), StringComparison.Ordinal));
+        return isWait ? new($"{CodePlace.Locate(exception)} {Blocking}".TrimStart()) : null;
+    }
+
     /// <summary><c>Task.Delay in Start (Server.cs, line 12)</c>.</summary>
     private static string DescribeCaller(StackTrace? stack, MethodBase? code)
     {

@@ -1,12 +1,14 @@
 using System.Runtime.CompilerServices;
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Scripting;
 using Microsoft.DotNet.Interactive.CSharp;
 
 namespace Workbook.Kernel.Running.Host;
 
 /// <summary>
-/// The three private members of .NET Interactive that we use. Its public API has no way to choose
-/// an assembly loader, a resolver for <c>#r</c>, or line numbers in stack traces.
+/// The private members of .NET Interactive and Roslyn that we use. The public API has no way to
+/// choose an assembly loader, a resolver for <c>#r</c>, line numbers in stack traces, or symbols
+/// such as <c>DEBUG</c>.
 /// </summary>
 internal static class KernelInternals
 {
@@ -18,6 +20,9 @@ internal static class KernelInternals
         // The kernel replaces the resolvers whenever it notices another working directory.
         WorkingDirectoryOf(kernel) = Directory.GetCurrentDirectory();
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    internal static extern ScriptOptions WithParseOptions(this ScriptOptions options, ParseOptions parseOptions);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_ScriptState")]
     private static extern void SetState(CSharpKernel kernel, ScriptState state);

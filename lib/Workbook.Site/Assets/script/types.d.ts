@@ -34,6 +34,7 @@ export type RunMessage =
   | [kind: "begin", cell: number]
   | [kind: "inputs", json: string]
   | [kind: "gap"]
+  | [kind: "compiled"]
   | [kind: "show", output: number, html: string]
   | [kind: "progress", html: string]
   | [kind: "status", progress: string]

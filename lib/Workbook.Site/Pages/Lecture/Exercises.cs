@@ -70,6 +70,10 @@ internal sealed partial class Exercises
         return hasPassed ? code : code with { Outputs = [], IsUntried = true };
     }
 
+    /// <summary>The names of the classes that a cell declares.</summary>
+    public static IEnumerable<string> ListClasses(Cell cell) => CellSyntax.Parse(cell.Source).Members
+        .OfType<ClassDeclarationSyntax>().Select(declaration => declaration.Identifier.ValueText);
+
     /// <summary>
     /// Gives a cell its role and name in a lab's workbench. A stage's output is left out, because
     /// with the starter code it would show nothing.
@@ -77,8 +81,7 @@ internal sealed partial class Exercises
     private static CodeCellBlock AssignWorkbenchRole(Cell cell, CodeCellBlock code, string? checkName)
     {
         if (code.HasStage) return code with { Workbench = ("stage", "Stage"), Outputs = [], IsUntried = true };
-        var declarations = CellSyntax.Parse(cell.Source).Members.OfType<ClassDeclarationSyntax>();
-        var classes = string.Join(", ", declarations.Select(declaration => declaration.Identifier.ValueText));
+        var classes = string.Join(", ", ListClasses(cell));
         if (checkName is null || classes.Length > 0) return code with { Workbench = ("code", classes) };
         return code with { Workbench = ("tests", WebUtility.HtmlDecode(checkName)) };
     }

@@ -171,7 +171,11 @@ public static partial class LectureReader
                 Inputs: [.. Enumerable.Range(0, codeCells.Count).Select(plan.ListInputs)],
                 ThrowingCells: ListNumbers(codeCells, cell => cell.HasTag(CellTag.RaisesException)),
                 TestCells: ListNumbers(
-                    LecturePage.Flatten(blocks).OfType<CodeCellBlock>(), code => code.Workbench?.Role == "tests")),
+                    LecturePage.Flatten(blocks).OfType<CodeCellBlock>(), code => code.Workbench?.Role == "tests"))
+            {
+                LabCells = ListNumbers(codeCells, IsInLab),
+                SkeletonClasses = [.. codeCells.Where(IsInLab).SelectMany(Exercises.ListClasses)],
+            },
         };
 
         PageBlock[] ReadCell(Cell cell, string? codeHtml, CellRun? cellRun)
@@ -192,6 +196,10 @@ public static partial class LectureReader
             return [.. ReadTextCell(cell, markdown, exercises.HasCheck(cell))];
         }
     }
+
+    private static bool IsInLab(Cell cell) =>
+        cell.HasTag(CellTag.Workbench) && cell.HasTag(CellTag.Exercise)
+        && !cell.HasTag(CellTag.Solution, CellTag.RemoveCell, CellTag.RemoveInput);
 
     private static List<int> ListNumbers<T>(IEnumerable<T> cells, Func<T, bool> isWanted) =>
         [.. cells.Index().Where(cell => isWanted(cell.Item)).Select(cell => cell.Index)];

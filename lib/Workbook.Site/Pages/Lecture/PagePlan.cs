@@ -28,6 +28,12 @@ internal sealed record PagePlan(
     /// <summary>The cells that may use a file that the site does not publish.</summary>
     public IReadOnlyList<int> CellsLackingFiles { get; init; } = [];
 
+    /// <summary>The cells of a lab's workbench.</summary>
+    public IReadOnlyList<int> LabCells { get; init; } = [];
+
+    /// <summary>The classes that those cells declare as they are published.</summary>
+    public IReadOnlyList<string> SkeletonClasses { get; init; } = [];
+
     public string ToHtml() => "<script type=\"application/json\" data-plan>"
         + $"{JsonSerializer.Serialize(this, JsonSerializerOptions.Web)}</script>";
 }

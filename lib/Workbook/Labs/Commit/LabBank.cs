@@ -25,9 +25,12 @@ public sealed record LabBank
 
     internal static readonly StudentClass<LabBank>[] Classes =
     [
-        new("MyParticipant",
-            (bank, standIn) => bank with { Participant = records => standIn.Inspect(bank.Participant(records)) }),
-        new("MyCoordinator", (bank, standIn) => bank with { Coordinator = () => standIn.Inspect(bank.Coordinator()) }),
+        new("MyParticipant", (bank, standIn) => bank with
+        {
+            Participant = records => standIn.Inspect(bank.Participant, bank.Participant(records)),
+        }),
+        new("MyCoordinator",
+            (bank, standIn) => bank with { Coordinator = () => standIn.Inspect(bank.Coordinator, bank.Coordinator()) }),
     ];
 
     /// <summary>

@@ -87,7 +87,10 @@ public sealed class LabPart<TMake> : IDisplay
         if (make is null) expression = "";
         make ??= _libraryFactory;
         var isLibrary = ReferenceEquals(make, _libraryFactory);
-        var standIns = _classes.Select(expected => new StandIn(expected.Name) { IsUsed = isLibrary }).ToList();
+        // A lab's page applies the grader's rules here, and may throw (Browser/GraderCheck.cs).
+        var checkClasses = AppContext.GetData("Workbook.CheckClasses") as Func<IReadOnlyList<string>, bool>;
+        var isGraded = !isLibrary && checkClasses is not null && checkClasses(Classes);
+        var standIns = Classes.Select(name => new StandIn(name, isGraded) { IsUsed = isLibrary }).ToList();
         if (!isLibrary)
         {
             foreach (var (expected, standIn) in _classes.Zip(standIns)) make = expected.Watch(make, standIn);

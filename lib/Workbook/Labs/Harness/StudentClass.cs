@@ -9,11 +9,15 @@ namespace Workbook.Labs;
 internal sealed record StudentClass<TMake>(string Name, Func<TMake, StandIn, TMake> Watch);
 
 /// <summary>
-/// Notices if the library stands in for a student's class. Only the objects show that, because a
-/// student's lambda may return one of the library's.
+/// Notices if the library, or a class that the grader would not make, stands in for a student's
+/// class. Only the objects show that, because a student's lambda may return anything.
 /// </summary>
-internal sealed class StandIn(string className)
+/// <param name="className">The class's name in the skeleton.</param>
+/// <param name="isGraded">Whether the run can earn a tick, which must hold for the grader, too.</param>
+internal sealed class StandIn(string className, bool isGraded)
 {
+    private bool _isUnknownToGrader;
+
     public string ClassName => className;
 
     public bool IsUsed { get; set; }
@@ -21,17 +25,29 @@ internal sealed class StandIn(string className)
     /// <summary>Says which classes were not tested; null if there are none.</summary>
     public static string? Describe(IEnumerable<LabTest> tests)
     {
-        var names = tests.SelectMany(test => test.StandIns).Where(standIn => standIn.IsUsed)
-            .Select(standIn => standIn.ClassName).Distinct().ToList();
+        var standIns = tests.SelectMany(test => test.StandIns).ToList();
+        if (standIns.Find(standIn => standIn._isUnknownToGrader) is { } unknown)
+        {
+            return $"The grader tests only a class named {unknown.ClassName} with the skeleton's constructor, "
+                + "so this run does not count toward the lab.";
+        }
+
+        var names = standIns.Where(standIn => standIn.IsUsed).Select(standIn => standIn.ClassName).Distinct().ToList();
         return names.Count == 0
             ? null
             : $"The library stood in for {Words.List(names)}, so this run does not count toward the lab.";
     }
 
     /// <summary>Looks at an object that a factory has made, and returns it.</summary>
-    public T Inspect<T>(T made)
+    public T Inspect<T>(Delegate factory, T made)
     {
-        if (made?.GetType().Assembly == typeof(StandIn).Assembly) IsUsed = true;
+        if (made?.GetType() is not { } type) return made;
+
+        if (type.Assembly == typeof(StandIn).Assembly) IsUsed = true;
+        else if (isGraded && !CanGraderMake(type, factory)) _isUnknownToGrader = true;
         return made;
     }
+
+    private bool CanGraderMake(Type type, Delegate factory) => type.Name == className
+        && StudentConstructor.Find(type, factory.GetType().GetMethod(nameof(Action.Invoke))!) is not null;
 }

@@ -22,8 +22,8 @@ public sealed record LabStore
     /// <summary>All three parts are the library's.</summary>
     public static readonly LabStore Library = new();
 
-    internal static readonly StudentClass<LabStore> ServerClass =
-        new("MyServer", (store, standIn) => store with { Server = limit => standIn.Inspect(store.Server(limit)) });
+    internal static readonly StudentClass<LabStore> ServerClass = new("MyServer",
+        (store, standIn) => store with { Server = limit => standIn.Inspect(store.Server, store.Server(limit)) });
 
     /// <summary>
     /// Creates the service for one server. It receives how many bytes of log Raft may hold before

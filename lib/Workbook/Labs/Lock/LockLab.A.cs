@@ -9,7 +9,7 @@ public static partial class LockLab
 {
     /// <summary>The server.</summary>
     public static LabPart<Func<Process>> A { get; } = new("Lock A", "LockLab.A", () => new VersionServer(),
-        [new("MyServer", (make, standIn) => () => standIn.Inspect(make()))],
+        [new("MyServer", (make, standIn) => () => standIn.Inspect(make, make()))],
     [
         DefineServerTest("TestReliablePut",
             "a get returns the last value, and each put adds 1 to the version", TestReliablePut),

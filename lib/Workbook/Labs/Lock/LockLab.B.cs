@@ -9,7 +9,7 @@ public static partial class LockLab
     /// <summary>The clerk.</summary>
     public static LabPart<Func<VersionClerk>> B { get; } =
         new("Lock B", "LockLab.B", () => new LibraryVersionClerk(),
-        [new("MyClerk", (make, standIn) => () => standIn.Inspect(make()))],
+        [new("MyClerk", (make, standIn) => () => standIn.Inspect(make, make()))],
     [
         DefineClerkTest("TestNoLoss", "without losses, the clerk returns the server's answer", TestNoLoss),
         DefineClerkTest("TestLostRequest", "a lost request is sent again, and its answer is sure", TestLostRequest),

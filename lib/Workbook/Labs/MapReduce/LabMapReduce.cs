@@ -28,9 +28,9 @@ public sealed record LabMapReduce
     [
         new("MyCoordinator", (job, standIn) => job with
         {
-            Coordinator = (files, reducers) => standIn.Inspect(job.Coordinator(files, reducers)),
+            Coordinator = (files, reducers) => standIn.Inspect(job.Coordinator, job.Coordinator(files, reducers)),
         }),
-        new("MyWorker", (job, standIn) => job with { Worker = () => standIn.Inspect(job.Worker()) }),
+        new("MyWorker", (job, standIn) => job with { Worker = () => standIn.Inspect(job.Worker, job.Worker()) }),
     ];
 
     /// <summary>

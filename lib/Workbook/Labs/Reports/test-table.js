@@ -74,6 +74,11 @@ function setUpFailedRow(row) {
       return true;
     } catch (error) {
       const sentence = isStopped ? "Stopped." : `The replay could not be made. ${error.message}`;
+      // .NET no longer has the run, so another attempt would fail, too.
+      if (/run the cell again/i.test(error.message)) {
+        showInBar(sentence);
+        return false;
+      }
       const retryButton = button("Try again", () => showReplay(form));
       showInBar(`${sentence} `, retryButton);
       // A page may have to end .NET in order to stop it, and .NET has the failed runs.

@@ -21,12 +21,12 @@ public sealed record LabShards
     /// <summary>All four parts are the library's.</summary>
     public static readonly LabShards Library = With(ShardedKeyValueRules.All);
 
-    internal static readonly StudentClass<LabShards> ControllerClass = new(
-        "MyController", (shards, standIn) => shards with { Controller = () => standIn.Inspect(shards.Controller()) });
+    internal static readonly StudentClass<LabShards> ControllerClass = new("MyController", (shards, standIn) =>
+        shards with { Controller = () => standIn.Inspect(shards.Controller, shards.Controller()) });
 
     internal static readonly StudentClass<LabShards> ServerClass = new("MyServer", (shards, standIn) => shards with
     {
-        Server = (group, controller, limit) => standIn.Inspect(shards.Server(group, controller, limit)),
+        Server = (group, controller, limit) => standIn.Inspect(shards.Server, shards.Server(group, controller, limit)),
     });
 
     /// <summary>Creates the service for one of the controller's servers.</summary>

@@ -8,7 +8,7 @@ namespace Workbook.Site.Tests.Pages;
 // A tick means that the student's own code has passed.
 public sealed partial class RunningCellsTests
 {
-    private const string StudentsVersionServer = """
+    internal const string StudentsVersionServer = """
         class MyServer : Process
         {
             readonly Dictionary<string, VersionReply> stored = [];
@@ -90,18 +90,16 @@ public sealed partial class RunningCellsTests
         var code = page.Locator(".workbench-code");
         await Expect(page.Locator(".workbench-untested")).ToBeHiddenAsync();
         await tab.ClickAsync();
+        await Expect(page.Locator(".workbench-task")).ToContainTextAsync("Your clerk");
         var skeleton = await code.Locator(".cell").EvaluateAsync<string>("cell => cellText.text(cell)");
 
-        await TypeAllAsync(code, $"int broken = \"x\";\n{skeleton}");
-        await page.Keyboard.PressAsync("Control+Enter");
-        await Expect(code.Locator(".output.failure")).ToBeVisibleAsync(Appears);
-        await Expect(tab).ToHaveAttributeAsync("data-code", "error", new() { Timeout = Timeout.Timeout });
-        await Expect(page.Locator(".workbench-results .output")).ToHaveCountAsync(0);
-
         await TypeAllAsync(code, $"// mine\n{skeleton}");
-        await Expect(tab).ToHaveAttributeAsync("data-code", "untested", new() { Timeout = Timeout.Timeout });
+        await Expect(tab).ToHaveAttributeAsync("data-code", "untested");
         await page.Locator(".workbench-untested").GetByRole(AriaRole.Button).ClickAsync();
-        await Expect(code.Locator("[data-passed=false]")).ToBeVisibleAsync(Appears);
+        await Expect(page.Locator(".workbench-results [data-check=TestBasic]")).ToBeVisibleAsync(Appears);
+
+        await RunCodeAsync(page, $"int broken = \"x\";\n{skeleton}");
+        await Expect(tab).ToHaveAttributeAsync("data-code", "error");
         Assert.Empty(open.Complaints);
     }
 }

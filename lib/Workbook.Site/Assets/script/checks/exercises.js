@@ -1,4 +1,6 @@
 import { progress } from "../storage/progress-store.js";
+import { cellResults } from "../cells/results.js";
+import { cellText } from "../storage/cell-text.js";
 import { cellRuns } from "../cells/running.js";
 import { writeText } from "../element.js";
 
@@ -39,16 +41,32 @@ function failsExercise(output) {
 
 (function exercises() {
   // A protocol's check is left out, because its switch breaks the code on purpose (protocol.js).
+  const checkSelector = ".cell[data-checks]:not([data-judges])";
+
+  /** @type {(exercise: string, output: Element) => void} */
+  function recordOutput(exercise, output) {
+    if (failsExercise(output)) recordResult(exercise, false);
+    // A pass with the library's help earns no tick, but an earlier failure is no longer the latest result.
+    const hasHelp = output.querySelector("[data-passed=true][data-stand-in]") && !cellRuns?.isBorrowed(output);
+    if (hasHelp && readResult(exercise).hasFailed) recordResult(exercise, null);
+    if (!passesExercise(output)) return;
+    recordResult(exercise, true, Number(output.querySelector("[data-passed]").dataset.seeds ?? 0));
+  }
+
   addEventListener("workbook:output", ({ detail: outputs }) => {
     for (const output of outputs) {
-      const exercise = output.closest(".cell[data-checks]:not([data-judges])")?.dataset.checks;
-      if (!exercise) continue;
-      if (failsExercise(output)) recordResult(exercise, false);
-      // A pass with the library's help earns no tick, but an earlier failure is no longer the latest result.
-      const hasHelp = output.querySelector("[data-passed=true][data-stand-in]") && !cellRuns?.isBorrowed(output);
-      if (hasHelp && readResult(exercise).hasFailed) recordResult(exercise, null);
-      if (!passesExercise(output)) continue;
-      recordResult(exercise, true, Number(output.querySelector("[data-passed]").dataset.seeds ?? 0));
+      const exercise = output.closest(checkSelector)?.dataset.checks;
+      if (exercise) recordOutput(exercise, output);
+    }
+  });
+
+  // When the code of a result comes back, that result counts again. Another tab may have stored a later one.
+  document.addEventListener("workbook:edited", ({ target: editedCell }) => {
+    for (const cell of document.querySelectorAll(checkSelector)) {
+      const outputs = cell.querySelectorAll(":scope > [data-ran]");
+      if (outputs.length === 0 || cellRuns?.isRunning(cell) || cellResults.isOutdated(cell)) continue;
+      if (cell !== editedCell && !cellResults.listInputs(cell).includes(cellText.number(editedCell))) continue;
+      for (const output of outputs) recordOutput(/** @type {string} */ (cell.dataset.checks), output);
     }
   });
 

@@ -26,6 +26,8 @@ import { cellRuns } from "../cells/running.js";
   const createButton = (text, action, attributes = {}) =>
     Object.assign(element("button", { type: "button", ...attributes }, text), { onclick: action });
   const tasksByPart = new Map(parts.map(part => [part, taskOf(part)]));
+  // A class's cell may end in a test of its own.
+  const selfTestingCells = codeCells.filter(cell => cell.querySelector(".untried, [data-check]"));
   /** @type {Map<Element, Comment>} */
   const placeholdersByCell = new Map();
   const isWide = matchMedia("(min-width: 800px)");
@@ -43,7 +45,7 @@ import { cellRuns } from "../cells/running.js";
   const viewTabs = createTabRow("Results and texts");
   const codePlace = element("div", { class: "workbench-code" });
   const codeNote = element("span", { role: "status" });
-  const testButton = createButton("", runShownCode);
+  const testButton = createButton("", () => runTest(findOtherTest()));
   const codeBar = element("p", { class: "workbench-untested", hidden: "" }, codeNote, testButton);
 
   /** @param {string} name */
@@ -165,7 +167,15 @@ import { cellRuns } from "../cells/running.js";
     borrowCell(cell, codePlace);
     pressTab(codeTabs, codeCells.indexOf(cell));
     cellProblems.open(cell);
+    showTask();
     updateControls();
+  }
+
+  // The task of the chosen part. Before it comes that of the code in sight, if another part tests that code.
+  function showTask() {
+    const shownParts = new Set([findTestOfShownCode(), currentPart]);
+    const texts = [...shownParts].flatMap(part => tasksByPart.get(part) ?? []);
+    task.replaceChildren(...copyTexts(texts.filter(text => !text.matches(".not-begun"))));
   }
 
   /** @param {PageElement} cell */
@@ -177,7 +187,6 @@ import { cellRuns } from "../cells/running.js";
     root.dataset.role = cell.dataset.workbench;
     // A reload comes back to this part.
     history.replaceState({ ...history.state, part: cell.id }, "");
-    task.replaceChildren(...copyTexts(tasksByPart.get(cell)?.filter(text => !text.matches(".not-begun")) ?? []));
     viewBar.hidden = Boolean(cell.dataset.judges) && !task.firstChild;
     chooseView(cell.querySelector(".output") || !task.firstChild ? results : task);
     updateControls();
@@ -200,8 +209,15 @@ import { cellRuns } from "../cells/running.js";
   // A part that uses the code in sight, or else the code's own cell, which then ends in a test.
   const findTestOfShownCode = () => [currentPart, ...parts].find(part => isUsedBy(currentCode, part)) ?? currentCode;
 
-  function runShownCode() {
-    const [code, test] = [currentCode, findTestOfShownCode()];
+  // The test that the bar above the code offers, unless it is the chosen part.
+  function findOtherTest() {
+    const test = findTestOfShownCode();
+    return test === currentPart && selfTestingCells.includes(currentCode) ? currentCode : test;
+  }
+
+  /** @param {PageElement} test */
+  function runTest(test) {
+    const code = currentCode;
     if (test === code) return cellRuns?.run(code);
     if (test !== currentPart) choosePart(test);
     chooseCode(code);
@@ -217,10 +233,12 @@ import { cellRuns } from "../cells/running.js";
       codeTabs.children[index].setAttribute("data-code", state ?? "");
       writeText(codeTabs.children[index].querySelector("small"), words ?? "");
     });
-    const test = findTestOfShownCode();
+    const test = findOtherTest();
     codeBar.hidden = test === currentPart;
-    writeText(codeNote, `${nameOf(currentPart)} doesn't test ${nameOf(currentCode)}.`);
-    writeText(testButton, test === currentCode ? `Test ${nameOf(test)}` : `Run ${nameOf(test)}`);
+    writeText(codeNote, isUsedBy(currentCode, currentPart)
+      ? "This code ends in a test of its own."
+      : `${nameOf(currentPart)} doesn't test ${nameOf(currentCode)}.`);
+    writeText(testButton, test === currentCode ? "Run its test" : `Run ${nameOf(test)}`);
   }
 
   function updateControls() {
@@ -315,7 +333,7 @@ import { cellRuns } from "../cells/running.js";
 
   root.addEventListener("workbook:run", event => {
     event.preventDefault();
-    if (event.target === currentCode) runShownCode();
+    if (event.target === currentCode) runTest(findTestOfShownCode());
     else runPart();
   });
   addEventListener("keydown", event => {

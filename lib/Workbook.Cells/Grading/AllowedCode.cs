@@ -3,16 +3,22 @@ using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
-namespace Workbook.Cli.Grading;
+namespace Workbook.Cells;
 
 /// <summary>
 /// The code that a submission may use: its own, the lab's tools, and the parts of .NET that only
 /// compute. All else is refused, so a class that nobody has thought of is refused, too.
 /// </summary>
-/// <param name="library">The library, and its tools.</param>
+/// <param name="outputPrefixes">The host's own functions for output, such as <c>display</c>.</param>
 /// <param name="mayUseFiles">True in a sandbox, where no file can do harm.</param>
-internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
+internal sealed class AllowedCode(string[] outputPrefixes, bool mayUseFiles)
 {
+    /// <summary>
+    /// The name of a submission's assembly. A student can't choose it, because the library shows
+    /// its internals to assemblies with certain names.
+    /// </summary>
+    internal const string AssemblyName = "Submission";
+
     /// <summary>Whole namespaces, without those below them.</summary>
     private static readonly string[] AllowedNamespaces =
     [
@@ -69,7 +75,6 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
             "System.Runtime.Serialization", "DataContractAttribute DataMemberAttribute IgnoreDataMemberAttribute"),
         "System.Diagnostics.Contracts.PureAttribute", "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
         "System.Runtime.InteropServices.CollectionsMarshal",
-        typeof(SilentOutput).FullName!,
     ];
 
     /// <summary>
@@ -79,15 +84,24 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
     private static readonly string[] FilePrefixes =
         Qualify("System.IO", "Directory Drive File RandomAccess StreamReader StreamWriter");
 
-    private readonly HashSet<string> _toolNames = [.. library.Tools.Select(type => type.FullName!)];
-    private readonly HashSet<string> _libraryAssemblyNames =
-        [.. library.Assemblies.Select(assembly => assembly.GetName().Name!)];
+    /// <summary>Checks code from which all that is unreachable has been erased.</summary>
+    /// <exception cref="RefusedCodeException">The code uses something else.</exception>
+    internal void Check(SemanticModel model) => Check(model, erasedNodes: []);
 
-    /// <exception cref="SubmissionException">The code uses something else.</exception>
-    internal void Check(SemanticModel model)
+    /// <summary>Checks the code that erasing would leave, without compiling it again.</summary>
+    /// <exception cref="RefusedCodeException">The code uses something else.</exception>
+    internal void Check(ReachableCode code)
+    {
+        var erasedNodes = code.FindCodeToErase().Select(piece => piece.AsNode()).OfType<SyntaxNode>().ToHashSet();
+        foreach (var model in code.Models) Check(model, erasedNodes);
+    }
+
+    private void Check(SemanticModel model, HashSet<SyntaxNode> erasedNodes)
     {
         HashSet<SyntaxNode> allowedDynamicNodes = [];
-        var nodes = model.SyntaxTree.GetRoot().DescendantNodes(node => node is not UsingDirectiveSyntax);
+        var nodes = model.SyntaxTree.GetRoot()
+            .DescendantNodes(node => node is not UsingDirectiveSyntax && !erasedNodes.Contains(node))
+            .Where(node => !erasedNodes.Contains(node));
         foreach (var node in nodes)
         {
             if (node is InvocationExpressionSyntax call)
@@ -141,7 +155,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
     }
 
     private static bool IsStudentCode(ISymbol symbol) =>
-        symbol.ContainingAssembly.Name.StartsWith(Sources.AssemblyName, StringComparison.Ordinal);
+        symbol.ContainingAssembly.Name.StartsWith(AssemblyName, StringComparison.Ordinal);
 
     /// <summary>
     /// All symbols that a node may mean. For some valid code, such as <c>Delegate any = Method</c>,
@@ -179,7 +193,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         if (symbol is null or INamespaceSymbol) return;
         if (symbol.ContainingAssembly is null || IsStudentCode(symbol)) return;
 
-        if (_libraryAssemblyNames.Contains(symbol.ContainingAssembly.Name)) CheckLibrarySymbol(symbol, node);
+        if (LabTools.AssemblyNames.Contains(symbol.ContainingAssembly.Name)) CheckLibrarySymbol(symbol, node);
         else CheckFrameworkSymbol(symbol, node);
     }
 
@@ -190,10 +204,10 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         _ => [],
     };
 
-    private void CheckLibrarySymbol(ISymbol symbol, SyntaxNode node)
+    private static void CheckLibrarySymbol(ISymbol symbol, SyntaxNode node)
     {
         while (symbol.ContainingType is { } outer) symbol = outer;
-        if (_toolNames.Contains($"{symbol.ContainingNamespace}.{symbol.MetadataName}")) return;
+        if (symbol is INamedTypeSymbol type && LabTools.Contains(type)) return;
         throw CreateRefusal(
             node,
             symbol.OriginalDefinition.ToDisplayString(),
@@ -203,7 +217,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
     private void CheckFrameworkSymbol(ISymbol symbol, SyntaxNode node)
     {
         var name = FullNameOf(symbol);
-        var isHarmless = BeginsWith(HarmlessPrefixes)
+        var isHarmless = BeginsWith(HarmlessPrefixes) || BeginsWith(outputPrefixes)
             || name is "System.Type" or "System.Reflection.MethodBase" or "System.Reflection.MethodInfo";
         var isAllowed = isHarmless || (IsInAllowedNamespace(symbol) && !BeginsWith(ForbiddenPrefixes));
         if (!isAllowed || TakesAddress(symbol)) throw CreateTamperingError(node, name);
@@ -233,11 +247,11 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         _ => false,
     };
 
-    private static SubmissionException CreateTamperingError(SyntaxNode node, string name) =>
+    private static RefusedCodeException CreateTamperingError(SyntaxNode node, string name) =>
         CreateRefusal(node, name, "could tamper with the tests; solve the lab without it");
 
-    private static SubmissionException CreateRefusal(SyntaxNode node, string name, string reason) =>
-        new($"The submission uses {name} ({SubmissionCompiler.DescribeLocation(node.GetLocation())}), which {reason}.");
+    private static RefusedCodeException CreateRefusal(SyntaxNode node, string name, string reason) =>
+        new(node.SyntaxTree.GetLineSpan(node.Span), name, reason);
 
     private static string FullNameOf(ISymbol symbol) =>
         symbol.ContainingSymbol is null or INamespaceSymbol { IsGlobalNamespace: true }
@@ -245,6 +259,6 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
             : $"{FullNameOf(symbol.ContainingSymbol)}.{symbol.Name}";
 
     /// <summary>Puts the scope before each of the names, which are separated by spaces.</summary>
-    private static string[] Qualify(string scope, string names) =>
+    internal static string[] Qualify(string scope, string names) =>
         [.. names.Split(' ').Select(name => $"{scope}.{name}")];
 }

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
-namespace Workbook.Cli.Grading;
+namespace Workbook.Cells;
 
 /// <summary>
 /// The declarations that the graded classes can reach, member by member. All others are erased, and
@@ -59,6 +59,8 @@ internal sealed class ReachableCode
 
     /// <summary>The cells and files that hold reachable code.</summary>
     internal IEnumerable<SyntaxTree> Trees => _keptMembers.Select(member => member.SyntaxTree).Distinct();
+
+    internal IEnumerable<SemanticModel> Models => _trees.Select(tree => _modelsByTree[tree]);
 
     internal IEnumerable<string> TypeNames =>
         _keptMembers.OfType<BaseTypeDeclarationSyntax>().Select(type => type.Identifier.ValueText);
@@ -166,7 +168,7 @@ internal sealed class ReachableCode
         _ => false,
     });
 
-    private static bool IsTestClassName(string name) => GradedLabs.All.Any(lab => lab.TestClassName == name);
+    private static bool IsTestClassName(string name) => LabTools.TestClassNames.Contains(name);
 
     /// <summary>Whether code, or a method that it calls, changes reachable static state.</summary>
     private bool ChangesState(SyntaxNode code, HashSet<SyntaxNode> visited)

@@ -1,0 +1,162 @@
+using Microsoft.Playwright;
+using Workbook.Cli.Grading;
+using Workbook.Site.Tests.Grading;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Workbook.Site.Tests.Pages;
+
+// A lab's page and the grader agree, and a mistake gets a message that leads to it.
+public sealed partial class RunningCellsTests
+{
+    private static readonly LocatorAssertionsToHaveAttributeOptions Changes = new() { Timeout = Timeout.Timeout };
+
+    [Fact]
+    public async Task The_page_ticks_only_code_that_the_grader_takes()
+    {
+        const string Unused = "void Dump() { GetType().GetProperties(); } void Show() { display(HTML(\"\")); }";
+        var allowed = ChangeServer("readonly", $"{Unused} readonly").Replace("var missing", "Show(); var missing");
+        var refused = allowed.Replace("Show(); var missing", "Dump(); var missing");
+        await using var open = await OpenWorkbenchAsync(refused, "lab-lock");
+        var page = open.Page;
+
+        await page.ClickAsync(".workbench-run");
+        await Expect(page.Locator(".workbench-results .failure")).ToContainTextAsync("GetProperties", Soon);
+        await Expect(page.Locator(".workbench-code .wrong-line")).ToContainTextAsync("void Dump()");
+        await Expect(ChosenPart(page)).ToHaveAttributeAsync("data-result", "failed");
+        Assert.Throws<SubmissionException>(() => Grade(refused));
+
+        // Both overlook a method that nobody calls.
+        await RunCodeAsync(page, allowed.Replace("Show(); var missing", "if (stored is null) Show(); var missing"));
+        await Expect(ChosenPart(page)).ToHaveAttributeAsync("data-result", "passed");
+        Grade(allowed);
+
+        await ChoosePartAsync(page, "Lock A", "LockLab.A.Run(() => new MyServer(1), seeds: 1)");
+        await RunCodeAsync(page, ChangeServer("class MyServer", "class MyServer(int size)"));
+        await Expect(page.Locator(".workbench [data-passed=true][data-stand-in]")).ToContainTextAsync("constructor");
+
+        await ChoosePartAsync(page, "Lock A", "LockLab.A.Run(() => new Mine(), seeds: 1)");
+        await RunCodeAsync(page, ChangeServer("class MyServer", "class Mine"));
+        await Expect(page.Locator(".workbench [data-passed=true][data-stand-in]")).ToContainTextAsync("MyServer");
+        Assert.Empty(open.Complaints);
+
+        static void Grade(string code) =>
+            Classroom.Compile("lock", "MyServer", isIsolated: true, ("a.ipynb", Classroom.Notebook("lock", code)));
+    }
+
+    [Theory]
+    [InlineData("lab-lock", "MyServer", "Lock C", "LockLab.C.Run((clerk, name) => new MyLock(clerk, name), seeds: 1)")]
+    [InlineData("lab-3-key-value", "MyClerk", "3B", "Lab3.B.Test(\"TestSnapshotSize\", mine).Run(0)")]
+    public async Task An_error_in_a_class_that_a_part_does_not_use_lets_its_tests_run(
+        string lab, string unusedClass, string part, string call)
+    {
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder, $"{lab}.html"), "#workbench", 1366, 650, ColorScheme.Light, scripts: true);
+        await open.Page.Locator($"[data-workbench-name={unusedClass}]").EvaluateAsync("""
+            cell => cellText.write(cell, "using No.Such;\n" + cellText.text(cell).replace("override", "override ="))
+            """);
+
+        await ChoosePartAsync(open.Page, part, call);
+        await open.Page.ClickAsync(".workbench-run");
+
+        await Expect(open.Page.Locator(".workbench-results [data-check]")).ToBeVisibleAsync(Appears);
+    }
+
+    [Fact]
+    public async Task A_mistake_in_a_class_fails_its_row_and_names_its_line()
+    {
+        await using var open = await OpenWorkbenchAsync("", "lab-lock");
+        var page = open.Page;
+        await ChoosePartAsync(page, "Lock A", "LockLab.A.Run(() => new MyServer(), seeds: 1)");
+        (string Old, string New, string Words)[] mistakes =
+        [
+            ("var missing", "System.Diagnostics.Debug.Assert(stored.Count > 9); var missing",
+                @"in Receive \(line 6 of MyServer\).*stored.Count > 9"),
+            ("var missing", "_ = Call<Message>(from.Node, message, 1.Seconds()).Result; var missing",
+                @"line 6 of MyServer.*use await"),
+            ("var missing", "while (stored is not null) { } var missing", @"in Receive \(line 6 of MyServer\)"),
+            ("readonly", "MyServer other = new(); readonly", @"line 3 of MyServer.*too deep"),
+        ];
+
+        foreach (var (old, replacement, words) in mistakes)
+        {
+            await RunCodeAsync(page, ChangeServer(old, replacement));
+            await Expect(page.Locator(".workbench .tt-why").First)
+                .ToContainTextAsync(new System.Text.RegularExpressions.Regex(words));
+        }
+    }
+
+    [Fact]
+    public async Task A_run_that_hangs_or_crashes_says_where_it_is()
+    {
+        await using var open = await OpenWorkbenchAsync($"{StudentsVersionServer}\nwhile (true) {{ }}", "lab-lock");
+        var page = open.Page;
+        await page.ClickAsync(".workbench-run");
+        await Expect(page.Locator(".workbench-results .run-status")).ToContainTextAsync("statements outside", Soon);
+        await page.WaitForFunctionAsync(
+            "/statements outside.*Still working/.test(document.querySelector('.workbench-results').textContent)",
+            null, new() { Timeout = Timeout.Timeout });
+        await page.ClickAsync(".workbench-run");
+
+        await RunCodeAsync(
+            page, ChangeServer("var missing", "Func<int, int> f = null; f = n => f(n) + 1; f(0); var missing"));
+
+        await Expect(page.Locator(".workbench-results .run-status")).ToContainTextAsync("too deep");
+        await Expect(page.Locator(".workbench .tt-row").First).ToHaveAttributeAsync("data-state", "failed");
+        await Expect(ChosenPart(page)).ToHaveAttributeAsync("data-result", "failed");
+    }
+
+    [Fact]
+    public async Task Code_that_has_passed_gets_its_tick_back_after_a_failure_in_another_tab()
+    {
+        await using var open = await OpenWorkbenchAsync("", "lab-lock");
+        var page = open.Page;
+        var doneMark = page.Locator(".passed:not([hidden])");
+        await RunCodeAsync(page, StudentsVersionServer);
+        await Expect(doneMark).ToHaveCountAsync(1);
+
+        var otherTab = await page.Context.NewPageAsync();
+        await otherTab.GotoAsync(page.Url);
+        await RunCodeAsync(otherTab, "no such code");
+        await Expect(doneMark).ToHaveCountAsync(0);
+        await Expect(page.Locator(".workbench-code .cm-content")).ToHaveTextAsync("no such code");
+        await page.BringToFrontAsync();
+        await TypeAllAsync(page.Locator(".workbench-code"), StudentsVersionServer);
+
+        await Expect(doneMark).ToHaveCountAsync(1);
+        await page.ReloadAsync();
+        await Expect(ChosenPart(page)).ToHaveAttributeAsync("data-result", "done");
+    }
+
+    [Fact]
+    public async Task The_first_test_of_a_class_runs_from_the_workbench()
+    {
+        await using var shards = await chromium.OpenFileAsync(
+            Path.Combine(Folder, "lab-4-sharded-key-value.html"), "#workbench", 1366, 650, ColorScheme.Light, true);
+        await shards.Page.Locator(".workbench-left .workbench-tabs button").Last.ClickAsync();
+        await shards.Page.Locator(".workbench-code .cm-content").PressAsync("Control+Enter");
+        await Expect(shards.Page.Locator(".workbench-results [data-check]"))
+            .ToHaveAttributeAsync("data-check", "TestStaticShards", Changes);
+        await Expect(shards.Page.Locator(".workbench-task")).ToContainTextAsync("First, without moves");
+
+        // This test stands in the cell of its classes.
+        await using var jobs = await chromium.OpenFileAsync(
+            Path.Combine(Folder, "lab-1-mapreduce.html"), "#workbench", 1366, 650, ColorScheme.Light, true);
+        await jobs.Page.ClickAsync(".workbench-untested button");
+        await Expect(jobs.Page.Locator(".workbench-code [data-check]"))
+            .ToHaveAttributeAsync("data-check", "TestWordCount", Changes);
+    }
+
+    private static string ChangeServer(string old, string replacement) =>
+        StudentsVersionServer.Replace(old, replacement, StringComparison.Ordinal);
+
+    private static ILocator ChosenPart(IPage page) => page.Locator(".workbench header [aria-pressed=true]");
+
+    /// <summary>Replaces the code in sight, and runs the chosen part to its end.</summary>
+    private static async Task RunCodeAsync(IPage page, string code)
+    {
+        await TypeAllAsync(page.Locator(".workbench-code"), code);
+        await page.ClickAsync(".workbench-run");
+        await Expect(page.Locator(".workbench-run")).ToContainTextAsync("Run", Soon);
+    }
+}
