@@ -14,9 +14,10 @@ public sealed partial class RunningCellsTests
     [Fact]
     public async Task The_page_ticks_only_code_that_the_grader_takes()
     {
-        const string Unused = "void Dump() { GetType().GetProperties(); } void Show() { display(HTML(\"\")); }";
-        var allowed = ChangeServer("readonly", $"{Unused} readonly").Replace("var missing", "Show(); var missing");
-        var refused = allowed.Replace("Show(); var missing", "Dump(); var missing");
+        const string Methods = "void Dump() { GetType().GetProperties(); } void Show() { display(HTML(\"\")); }";
+        var allowed = ChangeServer("readonly", $"{Methods} readonly")
+            .Replace("var missing", "if (stored is null) Show(); var missing", StringComparison.Ordinal);
+        var refused = allowed.Replace("Show();", "Dump();", StringComparison.Ordinal);
         await using var open = await OpenWorkbenchAsync(refused, "lab-lock");
         var page = open.Page;
 
@@ -27,7 +28,7 @@ public sealed partial class RunningCellsTests
         Assert.Throws<SubmissionException>(() => Grade(refused));
 
         // Both overlook a method that nobody calls.
-        await RunCodeAsync(page, allowed.Replace("Show(); var missing", "if (stored is null) Show(); var missing"));
+        await RunCodeAsync(page, allowed);
         await Expect(ChosenPart(page)).ToHaveAttributeAsync("data-result", "passed");
         Grade(allowed);
 
@@ -35,7 +36,7 @@ public sealed partial class RunningCellsTests
         await RunCodeAsync(page, ChangeServer("class MyServer", "class MyServer(int size)"));
         await Expect(page.Locator(".workbench [data-passed=true][data-stand-in]")).ToContainTextAsync("constructor");
 
-        await ChoosePartAsync(page, "Lock A", "LockLab.A.Run(() => new Mine(), seeds: 1)");
+        await TypeAllAsync(page.Locator(".workbench-results"), "LockLab.A.Run(() => new Mine(), seeds: 1)");
         await RunCodeAsync(page, ChangeServer("class MyServer", "class Mine"));
         await Expect(page.Locator(".workbench [data-passed=true][data-stand-in]")).ToContainTextAsync("MyServer");
         Assert.Empty(open.Complaints);
@@ -145,6 +146,27 @@ public sealed partial class RunningCellsTests
         await jobs.Page.ClickAsync(".workbench-untested button");
         await Expect(jobs.Page.Locator(".workbench-code [data-check]"))
             .ToHaveAttributeAsync("data-check", "TestWordCount", Changes);
+    }
+
+    [Fact]
+    public async Task A_failed_row_shows_its_whole_history_and_offers_no_replay_that_is_lost()
+    {
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder, "lab-3-key-value.html"), "#workbench", 1280, 720, ColorScheme.Light, scripts: true);
+        var page = open.Page;
+        await page.Locator(".workbench-code .cell").EvaluateAsync(
+            "cell => cellText.write(cell, cellText.text(cell).replace('Err.WrongLeader', 'Err.Ok'))");
+        await ChoosePartAsync(page, "3A", "Lab3.A.Test(\"TestBasic\", mine).Run(0)");
+        await page.ClickAsync(".workbench-run");
+
+        var history = page.Locator(".workbench .wb-scroll:has(.wb-tl)");
+        await Expect(history).ToBeVisibleAsync(Appears);
+        Assert.Equal(0, await history.EvaluateAsync<int>("frame => frame.scrollWidth - frame.clientWidth"));
+
+        await page.Locator(".workbench .tt-row").EvaluateAsync("row => { row.dataset.key = 'forgotten'; }");
+        await page.ClickAsync(".workbench .tt-bar button");
+        await Expect(page.Locator(".workbench .tt-bar")).ToContainTextAsync("run the cell again", Soon);
+        await Expect(page.Locator(".workbench .tt-bar button")).ToHaveCountAsync(0);
     }
 
     private static string ChangeServer(string old, string replacement) =>
