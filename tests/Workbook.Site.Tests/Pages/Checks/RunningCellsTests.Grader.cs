@@ -118,6 +118,7 @@ public sealed partial class RunningCellsTests
 
         var otherTab = await page.Context.NewPageAsync();
         await otherTab.GotoAsync(page.Url);
+        await otherTab.Locator(".workbench header").GetByText("Lock A", new() { Exact = true }).ClickAsync();
         await RunCodeAsync(otherTab, "no such code");
         await Expect(doneMark).ToHaveCountAsync(0);
         await Expect(page.Locator(".workbench-code .cm-content")).ToHaveTextAsync("no such code");
