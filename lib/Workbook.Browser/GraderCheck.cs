@@ -16,7 +16,9 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
 {
     private const string HookName = "Workbook.CheckClasses";
 
-    /// <summary>The functions such as <c>display</c>, which the grader replaces with silent ones.</summary>
+    /// <summary>
+    /// The functions such as <c>display</c>, which the grader replaces with silent ones.
+    /// </summary>
     private static readonly string[] OutputPrefixes =
         [$"{nameof(CellFunctions)}.", $"{nameof(DisplayedValue)}.", "Microsoft.AspNetCore.Html.IHtmlContent."];
 
@@ -30,7 +32,9 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
     internal void BeginCell(bool isGraded) =>
         AppContext.SetData(HookName, isGraded ? new Func<IReadOnlyList<string>, bool>(CheckClasses) : null);
 
-    /// <returns>Whether the grader would test these classes. A teacher's own lab may have others.</returns>
+    /// <returns>
+    /// Whether the grader would test these classes. A teacher's own lab may have others.
+    /// </returns>
     /// <exception cref="RefusedCodeException">The grader would refuse the code.</exception>
     private bool CheckClasses(IReadOnlyList<string> expectedClasses)
     {

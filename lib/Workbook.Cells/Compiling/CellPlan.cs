@@ -193,7 +193,9 @@ internal sealed class CellPlan
     internal string KeepUsings(int number) =>
         _cells[number].Usings is [.., var last] ? _cells[number].ToFullString()[..last.Span.End] : "";
 
-    /// <summary>A cell without the lab's test at its end, whose result only that cell shows.</summary>
+    /// <summary>
+    /// A cell without the lab's test at its end, whose result only that cell shows.
+    /// </summary>
     internal string RemoveFinalTest(int number) => RemoveMembers(
         _cells[number],
         _cells[number].Members.TakeLast(1).OfType<GlobalStatementSyntax>()

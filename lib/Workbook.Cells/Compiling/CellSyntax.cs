@@ -7,7 +7,9 @@ namespace Workbook.Cells;
 /// <summary>Asks C#'s parser about a cell, so that no comment or string passes for code.</summary>
 internal static class CellSyntax
 {
-    /// <summary>The symbols are those of a debug build, so <c>Debug.Assert</c> is not left out.</summary>
+    /// <summary>
+    /// The symbols are those of a debug build, so <c>Debug.Assert</c> is not left out.
+    /// </summary>
     internal static readonly CSharpParseOptions Options =
         new(LanguageVersion.Latest, kind: SourceCodeKind.Script, preprocessorSymbols: ["DEBUG", "TRACE"]);
 

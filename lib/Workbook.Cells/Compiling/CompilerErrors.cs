@@ -46,7 +46,8 @@ internal static partial class CompilerErrors
             return null;
         if (name.Contains('<', StringComparison.Ordinal)) return null;
 
-        // The library's type is the likelier one, such as Process after `using System.Diagnostics;`.
+        // The library's type is the likelier one, such as Process after `using
+        // System.Diagnostics;`.
         var likely = second.StartsWith("Workbook.", StringComparison.Ordinal) ? second : first;
         return $"'{name}' can mean {first} or {second}. "
             + $"Choose one with a line at the top, such as `using {name} = {likely};`.";

@@ -179,7 +179,9 @@ internal sealed class TracedCell
         return (call?.Expression as MemberAccessExpressionSyntax)?.Name.Identifier.Text;
     }
 
-    /// <summary>Whether a class's field or property gets a value that may need the class itself.</summary>
+    /// <summary>
+    /// Whether a class's field or property gets a value that may need the class itself.
+    /// </summary>
     private static bool CreatesObjectForField(EqualsValueClauseSyntax initializer) =>
         initializer.Parent is PropertyDeclarationSyntax { Parent: TypeDeclarationSyntax }
             or VariableDeclaratorSyntax { Parent.Parent: FieldDeclarationSyntax { Parent: TypeDeclarationSyntax } }

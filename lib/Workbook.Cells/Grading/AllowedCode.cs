@@ -9,7 +9,9 @@ namespace Workbook.Cells;
 /// The code that a submission may use: its own, the lab's tools, and the parts of .NET that only
 /// compute. All else is refused, so a class that nobody has thought of is refused, too.
 /// </summary>
-/// <param name="outputPrefixes">The host's own functions for output, such as <c>display</c>.</param>
+/// <param name="outputPrefixes">
+/// The host's own functions for output, such as <c>display</c>.
+/// </param>
 /// <param name="mayUseFiles">True in a sandbox, where no file can do harm.</param>
 internal sealed class AllowedCode(string[] outputPrefixes, bool mayUseFiles)
 {

@@ -6,7 +6,9 @@ namespace Workbook.Cells;
 /// <summary>Prepares a submission's cells for the compiler, in the grader as in a page.</summary>
 internal static class SubmittedCells
 {
-    /// <summary>The compilations, each of which continues from the one before. Nothing is bound yet.</summary>
+    /// <summary>
+    /// The compilations, each of which continues from the one before. Nothing is bound yet.
+    /// </summary>
     internal static List<CSharpCompilation> Compile(
         IEnumerable<SyntaxTree> cells, IEnumerable<MetadataReference> references, CSharpCompilationOptions options)
     {

@@ -8,7 +8,9 @@ namespace Workbook.Cells;
 /// </summary>
 internal sealed class DebugAssertions : TraceListener
 {
-    /// <summary>Without a lock around the listeners, the runs on other cores need not wait.</summary>
+    /// <summary>
+    /// Without a lock around the listeners, the runs on other cores need not wait.
+    /// </summary>
     public override bool IsThreadSafe => true;
 
     internal static void Enable()

@@ -13,7 +13,9 @@ internal sealed record StudentClass<TMake>(string Name, Func<TMake, StandIn, TMa
 /// class. Only the objects show that, because a student's lambda may return anything.
 /// </summary>
 /// <param name="className">The class's name in the skeleton.</param>
-/// <param name="isGraded">Whether the run can earn a tick, which must hold for the grader, too.</param>
+/// <param name="isGraded">
+/// Whether the run can earn a tick, which must hold for the grader, too.
+/// </param>
 internal sealed class StandIn(string className, bool isGraded)
 {
     private bool _isUnknownToGrader;

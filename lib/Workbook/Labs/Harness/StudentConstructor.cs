@@ -2,10 +2,14 @@ using System.Reflection;
 
 namespace Workbook.Labs;
 
-/// <summary>The grader doesn't run a student's factory, but calls the class's constructor.</summary>
+/// <summary>
+/// The grader doesn't run a student's factory, but calls the class's constructor.
+/// </summary>
 internal static class StudentConstructor
 {
-    /// <summary>The constructor, which may take further parameters with defaults; or null.</summary>
+    /// <summary>
+    /// The constructor, which may take further parameters with defaults; or null.
+    /// </summary>
     /// <param name="type">The student's class.</param>
     /// <param name="factory">The signature of the factory that a lab's tests take.</param>
     public static ConstructorInfo? Find(Type type, MethodInfo factory)

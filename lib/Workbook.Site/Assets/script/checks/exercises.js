@@ -46,7 +46,8 @@ function failsExercise(output) {
   /** @type {(exercise: string, output: Element) => void} */
   function recordOutput(exercise, output) {
     if (failsExercise(output)) recordResult(exercise, false);
-    // A pass with the library's help earns no tick, but an earlier failure is no longer the latest result.
+    // A pass with the library's help earns no tick, but an earlier failure is no longer the latest
+    // result.
     const hasHelp = output.querySelector("[data-passed=true][data-stand-in]") && !cellRuns?.isBorrowed(output);
     if (hasHelp && readResult(exercise).hasFailed) recordResult(exercise, null);
     if (!passesExercise(output)) return;
@@ -60,7 +61,8 @@ function failsExercise(output) {
     }
   });
 
-  // When the code of a result comes back, that result counts again. Another tab may have stored a later one.
+  // When the code of a result comes back, that result counts again. Another tab may have stored a
+  // later one.
   document.addEventListener("workbook:edited", ({ target: editedCell }) => {
     for (const cell of document.querySelectorAll(checkSelector)) {
       const outputs = cell.querySelectorAll(":scope > [data-ran]");

@@ -171,7 +171,8 @@ import { cellRuns } from "../cells/running.js";
     updateControls();
   }
 
-  // The task of the chosen part. Before it comes that of the code in sight, if another part tests that code.
+  // The task of the chosen part. Before it comes that of the code in sight, if another part tests
+  // that code.
   function showTask() {
     const shownParts = new Set([findTestOfShownCode(), currentPart]);
     const texts = [...shownParts].flatMap(part => tasksByPart.get(part) ?? []);
