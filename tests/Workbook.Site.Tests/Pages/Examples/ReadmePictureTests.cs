@@ -114,7 +114,10 @@ public sealed class ReadmePictureTests(SiteInBrowser site)
         var box = (await page.Locator(".opening").BoundingBoxAsync())!;
         Clip clip = new()
         {
-            X = box.X - margin, Y = box.Y - margin, Width = box.Width + 2 * margin, Height = box.Height + 2 * margin,
+            X = box.X - margin,
+            Y = box.Y - margin,
+            Width = box.Width + 2 * margin,
+            Height = box.Height + 2 * margin,
         };
 
         List<byte[]> frames = [];
@@ -171,7 +174,9 @@ public sealed class ReadmePictureTests(SiteInBrowser site)
         var ffmpeg = await Process.RunAndCaptureTextAsync(
             new ProcessStartInfo("ffmpeg", arguments)
             {
-                WorkingDirectory = folder.Path, RedirectStandardOutput = true, RedirectStandardError = true,
+                WorkingDirectory = folder.Path,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
             },
             TestContext.Current.CancellationToken);
 
