@@ -69,7 +69,9 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
         if (cells.SequenceEqual(_allowedCells)) return;
 
         // Only the cells that the part uses have run. Of two declarations, the later one counts.
-        var classes = trees.SelectMany(tree => tree.GetCompilationUnitRoot().Members).OfType<ClassDeclarationSyntax>()
+        var classes = trees.Select(tree => tree.GetRoot())
+            .SelectMany(root => root.DescendantNodes(node => node is CompilationUnitSyntax or TypeDeclarationSyntax))
+            .OfType<ClassDeclarationSyntax>()
             .Where(type => skeletonClasses.Contains(type.Identifier.ValueText))
             .GroupBy(type => type.Identifier.ValueText, (_, copies) => copies.Last())
             .ToList();

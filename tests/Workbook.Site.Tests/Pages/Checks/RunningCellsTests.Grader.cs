@@ -39,6 +39,10 @@ public sealed partial class RunningCellsTests
         await TypeAllAsync(page.Locator(".workbench-results"), "LockLab.A.Run(() => new Mine(), seeds: 1)");
         await RunCodeAsync(page, ChangeServer("class MyServer", "class Mine"));
         await Expect(page.Locator(".workbench [data-passed=true][data-stand-in]")).ToContainTextAsync("MyServer");
+
+        await TypeAllAsync(page.Locator(".workbench-results"), "LockLab.A.Run(() => new Mine.MyServer(), seeds: 1)");
+        await RunCodeAsync(page, $"static class Mine {{ {refused.Replace("class My", "public class My")} }}");
+        await Expect(page.Locator(".workbench-results .failure")).ToContainTextAsync("GetProperties", Soon);
         Assert.Empty(open.Complaints);
 
         static void Grade(string code) =>
