@@ -41,7 +41,7 @@ public sealed class ProjectFolderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Rafts", "new", "Raft, Redis")]
+    [InlineData("Rafts", "new", "Raft, Ray")]
     [InlineData("Raft", "full", "other files")]
     [InlineData("Raft", "clone/mine", "inside the workbook")]
     public async Task A_bad_fork_gets_one_sentence_and_no_file(string system, string folder, string words)
