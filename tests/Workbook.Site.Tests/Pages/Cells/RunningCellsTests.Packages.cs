@@ -141,7 +141,7 @@ public sealed partial class RunningCellsTests
         var cell = await CellOnPage.OpenAsync(open.Page, "checker");
 
         await cell.WriteAsync("40 + 2");
-        await cell.Run.ClickAsync();
+        await cell.RunToEndAsync();
         await Expect(cell.Output).ToHaveTextAsync("42", Timeout);
         Assert.DoesNotContain("charts", PacksOf(await FetchedAsync(open.Page)));
 
