@@ -22,28 +22,35 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
     private static readonly string[] OutputPrefixes =
         [$"{nameof(CellFunctions)}.", $"{nameof(DisplayedValue)}.", "Microsoft.AspNetCore.Html.IHtmlContent."];
 
-    /// <summary>The cells that hold the code which was last found to be allowed.</summary>
-    private List<string> _allowedCells = [];
+    /// <summary>The classes that were last found to be allowed, and the cells that hold them.</summary>
+    private List<string> _allowedCode = [];
 
-    /// <summary>The running cell, once it has passed the check.</summary>
-    private CSharpCompilation? _checkedCell;
+    /// <summary>A setting in those cells that the grader may not use.</summary>
+    private SyntaxNode? _setting;
+
+    /// <summary>The last answer, which holds for all tests of one part in one cell.</summary>
+    private (CSharpCompilation? Cell, string Classes, string? Setting) _lastCheck;
 
     /// <summary>Says whether the tests of the cell that begins count toward the lab.</summary>
-    internal void BeginCell(bool isGraded) =>
-        AppContext.SetData(HookName, isGraded ? new Func<IReadOnlyList<string>, bool>(CheckClasses) : null);
+    internal void BeginCell(bool isGraded) => AppContext.SetData(
+        HookName, isGraded ? new Func<IReadOnlyList<string>, (bool, string?)>(CheckClasses) : null);
 
     /// <returns>
-    /// Whether the grader would test these classes. A teacher's own lab may have others.
+    /// Whether the grader would test these classes, because a teacher's own lab may have others.
+    /// And the code of a setting that the grader may not use, or null.
     /// </returns>
     /// <exception cref="RefusedCodeException">The grader would refuse the code.</exception>
-    private bool CheckClasses(IReadOnlyList<string> expectedClasses)
+    private (bool IsGraded, string? Setting) CheckClasses(IReadOnlyList<string> expectedClasses)
     {
-        if (expectedClasses.Except(skeletonClasses).Any()) return false;
-        if (_checkedCell == engine.LastCell) return true;
+        if (expectedClasses.Except(skeletonClasses).Any()) return (false, null);
 
+        var classes = string.Join(' ', expectedClasses);
+        if (_lastCheck.Cell == engine.LastCell && _lastCheck.Classes == classes) return (true, _lastCheck.Setting);
+
+        var chain = engine.CompileAsSubmission();
         try
         {
-            CheckCells(engine.CompileAsSubmission());
+            CheckCells(chain, expectedClasses);
         }
         catch (RefusedCodeException refusal)
         {
@@ -56,29 +63,62 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
             throw;
         }
 
-        _checkedCell = engine.LastCell;
-        return true;
+        var setting = _setting ?? FindOwnCreation(chain, expectedClasses);
+        _lastCheck = (engine.LastCell, classes, setting?.ToString());
+        return (true, _lastCheck.Setting);
     }
 
-    private void CheckCells(List<CSharpCompilation> chain)
+    private void CheckCells(List<CSharpCompilation> chain, IReadOnlyList<string> expectedClasses)
     {
         // The check takes seconds, and the parts of a lab differ only in a last cell with one call.
         var trees = chain.SelectMany(cell => cell.SyntaxTrees).ToList();
-        var isOneCall = trees[^1].GetCompilationUnitRoot() is { Usings: [], Members: [GlobalStatementSyntax] };
-        var cells = trees.SkipLast(isOneCall ? 1 : 0).Select(tree => tree.ToString()).ToList();
-        if (cells.SequenceEqual(_allowedCells)) return;
+        var isOneCall = trees[^1].GetCompilationUnitRoot() is { Usings: [], Members: [GlobalStatementSyntax call] }
+            && !call.DescendantNodes().OfType<AssignmentExpressionSyntax>().Any();
+        List<string> code = [.. expectedClasses, .. trees.SkipLast(isOneCall ? 1 : 0).Select(tree => $"{tree}")];
+        if (code.SequenceEqual(_allowedCode)) return;
 
         // Only the cells that the part uses have run. Of two declarations, the later one counts.
         var classes = trees.Select(tree => tree.GetRoot())
             .SelectMany(root => root.DescendantNodes(node => node is CompilationUnitSyntax or TypeDeclarationSyntax))
             .OfType<ClassDeclarationSyntax>()
-            .Where(type => skeletonClasses.Contains(type.Identifier.ValueText))
+            .Where(type => expectedClasses.Contains(type.Identifier.ValueText))
             .GroupBy(type => type.Identifier.ValueText, (_, copies) => copies.Last())
             .ToList();
-        if (classes.Count == 0) return;
+        if (classes.Count == 0)
+        {
+            (_allowedCode, _setting) = (code, null);
+            return;
+        }
 
         // A class is graded in isolation, where files are allowed.
-        new AllowedCode(OutputPrefixes, mayUseFiles: true).Check(new ReachableCode(chain, classes));
-        _allowedCells = cells;
+        var reachable = new ReachableCode(chain, classes);
+        new AllowedCode(OutputPrefixes, mayUseFiles: true).Check(reachable);
+
+        // The grader runs no statement after a notebook's first test, and this cell may come later.
+        var isCellOfTests = classes.TrueForAll(type => type.SyntaxTree != trees[^1]);
+        var setup = isCellOfTests ? reachable.FindSetupStatement(trees[^1]) : null;
+        (_allowedCode, _setting) = (code, (SyntaxNode?)reachable.FindSkippedAssignment() ?? setup);
+    }
+
+    /// <summary>
+    /// The grader calls the constructor itself. So the only harmless way to make a graded class is
+    /// a lambda that passes on its own parameters: <c>servers => new MyRaft(servers)</c>.
+    /// </summary>
+    private static SyntaxNode? FindOwnCreation(List<CSharpCompilation> chain, IReadOnlyList<string> classes)
+    {
+        return chain.SelectMany(cell => cell.SyntaxTrees)
+            .SelectMany(tree => tree.GetRoot().DescendantNodes(node => node is not TypeDeclarationSyntax))
+            .OfType<ObjectCreationExpressionSyntax>()
+            .Where(creation => classes.Contains(creation.Type.GetLastToken().ValueText))
+            .FirstOrDefault(creation => !IsPlain(creation));
+
+        static bool IsPlain(ObjectCreationExpressionSyntax creation)
+        {
+            if (creation is not { Parent: LambdaExpressionSyntax lambda, ArgumentList: { } list }) return false;
+
+            var parameters = lambda.DescendantNodes(node => node != creation).OfType<ParameterSyntax>();
+            return creation.Initializer is null && list.Arguments.Select(argument => $"{argument.Expression}")
+                .SequenceEqual(parameters.Select(parameter => parameter.Identifier.Text));
+        }
     }
 }

@@ -138,6 +138,10 @@ internal sealed class ReachableCode
         }
     }
 
+    /// <summary>The first statement of a cell that changes the graded code's static state; or null.</summary>
+    internal GlobalStatementSyntax? FindSetupStatement(SyntaxTree cell) =>
+        cell.GetCompilationUnitRoot().Members.OfType<GlobalStatementSyntax>().FirstOrDefault(_keptMembers.Contains);
+
     /// <summary>
     /// A cell may change static state before it runs the tests: <c>Times.Heartbeat = 100;</c>
     /// </summary>

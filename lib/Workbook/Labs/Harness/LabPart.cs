@@ -88,9 +88,9 @@ public sealed class LabPart<TMake> : IDisplay
         make ??= _libraryFactory;
         var isLibrary = ReferenceEquals(make, _libraryFactory);
         // A lab's page applies the grader's rules here, and may throw (Browser/GraderCheck.cs).
-        var checkClasses = AppContext.GetData("Workbook.CheckClasses") as Func<IReadOnlyList<string>, bool>;
-        var isGraded = !isLibrary && checkClasses is not null && checkClasses(Classes);
-        var standIns = Classes.Select(name => new StandIn(name, isGraded) { IsUsed = isLibrary }).ToList();
+        var checkClasses = AppContext.GetData("Workbook.CheckClasses") as Func<IReadOnlyList<string>, (bool, string?)>;
+        var (isGraded, setting) = isLibrary || checkClasses is null ? default : checkClasses(Classes);
+        var standIns = Classes.Select(name => new StandIn(name, isGraded, setting) { IsUsed = isLibrary }).ToList();
         if (!isLibrary)
         {
             foreach (var (expected, standIn) in _classes.Zip(standIns)) make = expected.Watch(make, standIn);

@@ -16,13 +16,16 @@ internal sealed record StudentClass<TMake>(string Name, Func<TMake, StandIn, TMa
 /// <param name="isGraded">
 /// Whether the run can earn a tick, which must hold for the grader, too.
 /// </param>
-internal sealed class StandIn(string className, bool isGraded)
+/// <param name="setting">The student's code that sets the class up for this run only; or null.</param>
+internal sealed class StandIn(string className, bool isGraded, string? setting)
 {
     private bool _isUnknownToGrader;
 
     public string ClassName => className;
 
     public bool IsUsed { get; set; }
+
+    private string? Setting => setting;
 
     /// <summary>Says which classes were not tested; null if there are none.</summary>
     public static string? Describe(IEnumerable<LabTest> tests)
@@ -32,6 +35,12 @@ internal sealed class StandIn(string className, bool isGraded)
         {
             return $"The grader tests only a class named {unknown.ClassName} with the skeleton's constructor, "
                 + "so this run does not count toward the lab.";
+        }
+
+        if (standIns.Find(standIn => standIn.Setting is not null)?.Setting is { } code)
+        {
+            return $"The grader makes your classes itself, and may do without “{code}”. So this run does not count "
+                + "toward the lab: move any setting into the class.";
         }
 
         var names = standIns.Where(standIn => standIn.IsUsed).Select(standIn => standIn.ClassName).Distinct().ToList();

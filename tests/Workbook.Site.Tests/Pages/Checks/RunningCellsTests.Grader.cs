@@ -49,6 +49,49 @@ public sealed partial class RunningCellsTests
             Classroom.Compile("lock", "MyServer", isIsolated: true, ("a.ipynb", Classroom.Notebook("lock", code)));
     }
 
+    [Fact]
+    public async Task A_run_with_a_setting_that_the_grader_may_not_use_gets_no_tick()
+    {
+        await using var open = await OpenWorkbenchAsync("", "lab-lock");
+        var page = open.Page;
+        var server = ChangeServer("class MyServer", "class MyServer(int size = 0)")
+            .Replace("readonly", "public int Own; public static int All; int Sum => All; readonly");
+        await ChoosePartAsync(page, "Lock A", "LockLab.A");
+        string[] calls =
+        [
+            "LockLab.A.Run(() => new MyServer { Own = 1 }, seeds: 1)",
+            "LockLab.A.Run(() => new MyServer(1), seeds: 1)",
+            "LockLab.A.Run(() => { var made = new MyServer(); made.Own = 1; return made; }, seeds: 1)",
+            "MyServer.All = 1; LockLab.A.Run(() => new MyServer(), seeds: 1)",
+        ];
+
+        foreach (var call in calls)
+        {
+            await TypeAllAsync(page.Locator(".workbench-results"), call);
+            await RunCodeAsync(page, server);
+            await Expect(page.Locator(".workbench [data-passed=true][data-stand-in]")).ToContainTextAsync("setting");
+            await Expect(page.Locator(".passed:not([hidden])")).ToHaveCountAsync(0);
+        }
+
+        await TypeAllAsync(page.Locator(".workbench-results"), "LockLab.A.Run(() => new MyServer(), seeds: 1)");
+        await RunCodeAsync(page, server);
+        await Expect(page.Locator(".passed:not([hidden])")).ToHaveCountAsync(1);
+    }
+
+    [Fact]
+    public async Task A_wrong_using_line_in_a_cell_that_a_part_does_not_use_leaves_its_other_ones()
+    {
+        await using var open = await OpenWorkbenchAsync("", "lab-lock");
+        await open.Page.Locator("[data-workbench-name=MyServer]")
+            .EvaluateAsync("cell => cellText.write(cell, 'using No.Such; using Number = System.Int32;')");
+
+        await ChoosePartAsync(
+            open.Page, "Lock C", "LockLab.C.Run((clerk, name) => new MyLock(clerk, name), seeds: (Number)1)");
+        await open.Page.ClickAsync(".workbench-run");
+
+        await Expect(open.Page.Locator(".workbench-results [data-check]")).ToBeVisibleAsync(Appears);
+    }
+
     [Theory]
     [InlineData("lab-lock", "MyServer", "Lock C", "LockLab.C.Run((clerk, name) => new MyLock(clerk, name), seeds: 1)")]
     [InlineData("lab-3-key-value", "MyClerk", "3B", "Lab3.B.Test(\"TestSnapshotSize\", mine).Run(0)")]
