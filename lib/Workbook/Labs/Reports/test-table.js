@@ -70,15 +70,11 @@ function setUpFailedRow(row) {
     showInBar(isRepeat ? "The run is being repeated… " : "The search for a smaller run is under way… ", progress);
     try {
       const html = await channel.ask("failed run", `${row.dataset.key} ${form}`, onWait);
-      drawer.replaceChildren(document.createRange().createContextualFragment(html));
-      return true;
+      if (html) drawer.replaceChildren(document.createRange().createContextualFragment(html));
+      else showInBar("This run is no longer in memory: run the cell again.");
+      return Boolean(html);
     } catch (error) {
       const sentence = isStopped ? "Stopped." : `The replay could not be made. ${error.message}`;
-      // .NET no longer has the run, so another attempt would fail, too.
-      if (/run the cell again/i.test(error.message)) {
-        showInBar(sentence);
-        return false;
-      }
       const retryButton = button("Try again", () => showReplay(form));
       showInBar(`${sentence} `, retryButton);
       // A page may have to end .NET in order to stop it, and .NET has the failed runs.
