@@ -174,6 +174,24 @@ public sealed class OpenLoadTests
         raft.RunUntilDone().Quiesce();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_closed_load_follows_the_leader_too(bool crashes)
+    {
+        var raft = new RaftCluster().RunUntilLeader();
+        var first = raft.Leader!.Self;
+        raft.At(1.Seconds(), () => _ = crashes ? raft.Crash(first) : raft.Isolate(first));
+        raft.At(3.Seconds(), () => raft.Heal());
+
+        var report = raft.Measure(requests: 1000);
+
+        Assert.NotEqual(first, raft.Leader!.Self);
+        // Each change of leader may cost one command, and an old leader's return causes another.
+        Assert.InRange(report.Count, 998, 1000);
+        Assert.InRange(report.LongestSilence, 100.Milliseconds(), 3.Seconds());
+    }
+
     [Fact]
     public void A_command_that_a_leader_without_a_majority_has_taken_is_not_done()
     {

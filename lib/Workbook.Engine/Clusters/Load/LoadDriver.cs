@@ -58,13 +58,18 @@ internal sealed class LoadDriver : IDisposable
     /// <summary>Whether some client still works. One that crashes takes no further part.</summary>
     public bool IsBusy => _loops.Exists(loop => loop.IsOpen);
 
-    public void Start(int requests)
+    public bool HasRequestsLeft => _begunCount < _requests;
+
+    /// <summary>Keeps each client busy for as long as it can take requests.</summary>
+    /// <param name="requests">The number for the whole load, with those that have been made.</param>
+    public void Start(int requests, Func<NodeId, bool> canTakeRequest)
     {
         _requests = requests;
-        foreach (var (index, operations) in _clients.Index())
+        _loops.Clear();
+        foreach (var (index, operations) in _clients.Where(client => canTakeRequest(client.Key)).Index())
         {
             var loop = new ClientOperation(
-                operations.Key, "the load", client => Repeat(client, [.. operations], firstTurn: index));
+                operations.Key, "the load", client => Repeat(client, [.. operations], index, canTakeRequest));
             _loops.Add(_run.Ask(loop));
         }
     }
@@ -138,16 +143,17 @@ internal sealed class LoadDriver : IDisposable
 
     private int CountAborts() => _clients.Sum(client => _run[client.Key].AbortCount);
 
-    private async Task<string> Repeat(Process client, ClientOperation[] operations, int firstTurn)
+    private async Task<string> Repeat(
+        Process client, ClientOperation[] operations, int firstTurn, Func<NodeId, bool> canTakeRequest)
     {
         var instantCount = 0;
-        for (var turn = firstTurn; _begunCount < _requests; turn++)
+        for (var turn = firstTurn; HasRequestsLeft && canTakeRequest(client.Self); turn++)
         {
             _begunCount++;
             var sentAt = _run.Now;
             await Perform(client, operations[turn % operations.Length], sentAt);
             instantCount = _run.Now > sentAt ? 0 : instantCount + 1;
-            if (instantCount >= operations.Length && _begunCount < _requests) await client.OwnHost.Sleep(Rest);
+            if (instantCount >= operations.Length && HasRequestsLeft) await client.OwnHost.Sleep(Rest);
         }
 
         return "done";
