@@ -86,17 +86,33 @@ public sealed class WordsTests
     {
         string[] pieces = ["Whale", "ÉTÉ", "Корабль", "don't", "船", "x2", " ", " ", ", ", "—", "’", new('w', 70)];
         var random = new Workbook.Sim.Rng(6824);
-        var spare = new SpareBuffer();
         for (var attempt = 0; attempt < 500; attempt++)
         {
             var text = string.Concat(Enumerable.Range(0, random.Next(40)).Select(_ => random.Pick(pieces)));
-            var line = new Line("in.txt", offset: 0, ByteString.From(text), spare);
+            var line = new Line("in.txt", offset: 0, ByteString.From(text));
             List<ByteString> words = [];
             foreach (var word in line.ByteWords()) words.Add(word);
             foreach (var word in line.ByteWords()) words.Add(word);
 
             Assert.Equal([.. line.Words(), .. line.Words()], words.Select(word => $"{word}"));
-            spare.Release();
         }
+    }
+
+    [Fact]
+    public void A_map_function_may_keep_its_lines_and_their_words()
+    {
+        var texts = Enumerable.Range(0, 20_000).Select(number => $"word{number}").ToList();
+        List<(ByteString Line, ByteString Field, ByteString Word)> kept = [];
+        var job = Job
+            .Map((Line line, Emit<ByteString, int> emit) =>
+            {
+                foreach (var word in line.ByteWords()) kept.Add((line.Bytes, line.Fields().Single(), word));
+            })
+            .CombineAndReduce((a, b) => a + b);
+        using var folder = new TemporaryFolder();
+
+        job.Run(folder.Write("in.txt", string.Join('\n', texts)), Path.Join(folder.Path, "out"));
+
+        Assert.Equal(texts.Select(text => $"({text}, {text}, {text})").Order(), kept.Select(view => $"{view}").Order());
     }
 }
