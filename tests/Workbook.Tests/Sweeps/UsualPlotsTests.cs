@@ -44,6 +44,7 @@ public sealed class UsualPlotsTests
         Assert.Equal("""["5","3"]""", Json(boxes, "x"));
         Assert.Equal("&lt;b&gt;", $"{Figure(map)["data"]![0]!["y"]![0]}");
         Assert.Equal("[0.5,0.25]", Json(map, "z"));
+        Assert.Contains("(10, <b>) 0.5, (2, <b>) 0.25", ForeignChart.Of(map)!.Plain);
         Assert.Throws<ArgumentException>(() => Chart.Heatmap([(1, 1, 1), (1, 1, 2)]));
     }
 

@@ -74,6 +74,19 @@ internal sealed partial class ChartReader(JsonNode? chart)
         return new(ReadName(trace), shape, keyAxis, valueAxis, points);
     }
 
+    /// <summary>The cells of a heat map that lists them one by one; null for any other trace.</summary>
+    public static ChartSeries? ReadCells(JsonObject trace)
+    {
+        if ($"{trace["type"]}" != "heatmap") return null;
+        if ((trace["x"], trace["y"], trace["z"]) is not (JsonArray x, JsonArray y, JsonArray z)) return null;
+
+        var cells = x.Zip(y, z)
+            .Select(cell => new ChartSeries.Point($"({cell.First}, {cell.Second})", null, ReadNumber(cell.Third)))
+            .Where(cell => cell.Value is not null)
+            .ToList();
+        return cells.Count == 0 ? null : new(ReadName(trace), ChartSeries.Form.Dots, "xaxis", "yaxis", cells);
+    }
+
     /// <summary>The words above the plot's right corner, which say what it leaves out.</summary>
     public IEnumerable<string> ListRemarks() => ListVisible(Layout["annotations"])
         .Where(note => $"{note["xref"]} {note["x"]} {note["yref"]} {note["y"]}" == "paper 1 paper 1")

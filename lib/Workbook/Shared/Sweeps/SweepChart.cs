@@ -37,7 +37,7 @@ internal sealed class SweepChart<TX, TSeries>(Parameter<TX> x, Parameter<TSeries
         var margin = new { l = 56, r = 16, t = 52 + LineHeight * notes.Count, b = 72 };
         var height = margin.t + 2 * margin.b + PanelHeight * panels.Count;
         var quantities = Words.Capitalize(Words.List(panels.Select(panel => panel.Key.Name)));
-        return chart.WithTitle(ChartText.Escape($"{quantities}, by {x.Title.Name}"))
+        return chart.WithTitle($"{quantities}, by {x.Title.Name}")
             .WithLayoutStyle(new { margin, height, scattermode = IsNumeric ? "overlay" : "group" });
     }
 

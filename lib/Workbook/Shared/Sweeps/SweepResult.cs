@@ -1,5 +1,6 @@
 using Workbook.Data;
 using Workbook.Draw;
+using Workbook.Notebooks;
 using GenericChart = Plotly.NET.GenericChart;
 
 namespace Workbook.Sweeps;
@@ -49,6 +50,9 @@ public sealed class SweepResult<TX, TSeries> : IDisplay
 
     /// <summary>The chart with a title of your own.</summary>
     public GenericChart WithTitle(string title) => ToChart().WithTitle(title);
+
+    /// <summary>The same, with inserted values that are shown as text.</summary>
+    public GenericChart WithTitle(InterpolatedTitle title) => ToChart().WithTitle(title);
 
     /// <summary>The chart with a logarithmic horizontal axis.</summary>
     public GenericChart WithLogX() => ToChart().WithLogX();

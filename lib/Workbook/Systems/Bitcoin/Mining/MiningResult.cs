@@ -54,7 +54,7 @@ public sealed record MiningResult : IDisplay
         var outcome = Nonce is { } nonce ? $"nonce {nonce}: {Hash} after" : "no nonce in";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{outcome} {Attempts:N0} attempt{(Attempts == 1 ? "" : "s")} ({MeanAttemptsText} on average); "
+            $"{outcome} {Words.Count(Attempts, "attempt")} ({MeanAttemptsText} on average); "
                 + $"{ElapsedText}, {Rate / 1e6:0.0} million hashes a second");
     }
 
