@@ -47,6 +47,19 @@ public sealed class GuidePagesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_readme_shows_the_map_of_the_course_but_no_other_drawing()
+    {
+        _repository.Write("lib/Raft/README.md", "![map](../../data/pictures/course.svg) ![a plan](plan.svg)");
+        _repository.Write("data/pictures/course.svg", "<svg>lectures</svg>");
+        _repository.Write("lib/Raft/plan.svg", "<svg>private</svg>");
+        _repository.Add("01-a", (Text("[Raft](../lib/Raft/README.md)"), null));
+
+        await _repository.RenderAsync();
+
+        Assert.Contains("<svg>lectures</svg> a plan", _repository.ReadSite("source/lib/Raft/README.md.html"));
+    }
+
+    [Fact]
     public async Task The_workbooks_guides_link_to_each_other_and_show_their_current_drawings()
     {
         _repository.Write("data/guides/one.md", "[two](two.md#more), [gone](gone.md)\n\n![map](map.svg)");
