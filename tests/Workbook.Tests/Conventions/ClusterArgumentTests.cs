@@ -76,6 +76,33 @@ public sealed class ClusterArgumentTests
     }
 
     [Theory]
+    [MemberData(nameof(Clusters))]
+    public void A_network_that_only_loses_messages_is_as_fast_as_the_usual_one(string name)
+    {
+        var usual = Boot(name).Run.Network.Options;
+
+        var lossy = Boot(name, ("network", new NetworkOptions { Loss = 0.01 })).Run.Network.Options;
+
+        Assert.Equal(0.01, lossy.Loss);
+        Assert.Equal(usual.Delay.Draw(new Rng(1)), lossy.Delay.Draw(new Rng(1)));
+        Assert.Equal(usual.NicBytesPerSecond, lossy.NicBytesPerSecond);
+    }
+
+    [Fact]
+    public void A_network_in_the_options_of_Bitcoin_keeps_its_delay_too()
+    {
+        var bitcoin = new BitcoinCluster(options: new() { Network = new() { Loss = 0.01 } });
+
+        Assert.InRange(bitcoin.Run.Network.Options.Delay.Draw(new Rng(1)), 0.1.Seconds(), 1.Seconds());
+    }
+
+    [Theory]
+    [MemberData(nameof(ServicesOnRaft))]
+    public void Raft_options_that_set_nothing_change_nothing(string name) => Assert.Equal(
+        $"{((dynamic)Boot(name)).Measure(requests: 20)}",
+        $"{((dynamic)Boot(name, ("raft", new RaftOptions()))).Measure(requests: 20)}");
+
+    [Theory]
     [MemberData(nameof(ServicesOnRaft))]
     public void A_longer_election_timeout_delays_every_leader_even_after_a_restart(string name)
     {

@@ -6,8 +6,19 @@ namespace Workbook.Sim;
 /// </summary>
 public sealed record NetworkOptions
 {
-    /// <summary>A message's one-way latency; uniform from 0.5 to 1.5 ms by default.</summary>
-    public Delay Delay { get; init; } = Delay.Uniform(0.5.Milliseconds(), 1.5.Milliseconds());
+    private static readonly Delay DefaultDelay = Delay.Uniform(0.5.Milliseconds(), 1.5.Milliseconds());
+
+    private readonly Delay? _delay;
+
+    /// <summary>
+    /// A message's one-way latency. By default, it is uniform from 0.5 to 1.5 ms, unless the
+    /// cluster has a delay of its own.
+    /// </summary>
+    public Delay Delay
+    {
+        get => _delay ?? DefaultDelay;
+        init => _delay = value;
+    }
 
     /// <summary>The share of messages that are lost.</summary>
     public double Loss { get; init; }
@@ -42,4 +53,18 @@ public sealed record NetworkOptions
     /// Bytes per second through each node's network card, each way; null is unbounded.
     /// </summary>
     public double? NicBytesPerSecond { get; init; }
+
+    /// <summary>
+    /// The given options, with this network's delay and bandwidths wherever they set none. So a
+    /// caller who asks only for losses doesn't also get a faster network.
+    /// </summary>
+    /// <param name="options">Null keeps this network as it is.</param>
+    public NetworkOptions OverrideWith(NetworkOptions? options) => options is null
+        ? this
+        : options with
+        {
+            Delay = options._delay ?? Delay,
+            LinkBytesPerSecond = options.LinkBytesPerSecond ?? LinkBytesPerSecond,
+            NicBytesPerSecond = options.NicBytesPerSecond ?? NicBytesPerSecond,
+        };
 }

@@ -38,6 +38,8 @@ public sealed record RaftOptions
         Rules = RaftRules.Paper with { NoOpAtTermStart = false },
     };
 
+    private readonly bool? _tellCommitsAtOnce;
+
     /// <summary>The shortest election timeout; above 0, and 150 ms by default (§9.3).</summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = 150.Milliseconds();
 
@@ -71,9 +73,13 @@ public sealed record RaftOptions
     /// <summary>
     /// Whether a leader announces each commit at once, instead of with the next entries or
     /// heartbeat. This helps services whose followers answer clients. It costs one more round of
-    /// messages per commit.
+    /// messages per commit, and is off unless the service's own options have it on.
     /// </summary>
-    public bool TellCommitsAtOnce { get; init; }
+    public bool TellCommitsAtOnce
+    {
+        get => _tellCommitsAtOnce ?? false;
+        init => _tellCommitsAtOnce = value;
+    }
 
     /// <summary>The most entries per AppendEntries; 1 or more, and 1,000 by default.</summary>
     public int MaxEntries { get; init; } = 1000;
@@ -81,6 +87,10 @@ public sealed record RaftOptions
     /// <summary>A sentence for errors about a group that does not answer (§5.6).</summary>
     internal static string SlowNetworkAdvice =>
         "On a slow network, raise ElectionTimeoutMin and ElectionTimeoutMax in RaftOptions to 3 and 6 round trips.";
+
+    /// <summary>A caller's options, which keep a service's way of announcing commits.</summary>
+    internal RaftOptions OverrideWith(RaftOptions? options) =>
+        options is null ? this : options with { TellCommitsAtOnce = options._tellCommitsAtOnce ?? TellCommitsAtOnce };
 
     internal RaftOptions Validate()
     {

@@ -47,7 +47,11 @@ public sealed record BitcoinClusterOptions
     public BitcoinRules Rules { get; init; } = BitcoinRules.All;
 
     /// <summary>The network. Passing a block to a neighbor takes three messages.</summary>
-    public NetworkOptions Network { get; init; } = new() { Delay = Delay.Uniform(0.1.Seconds(), 1.Seconds()) };
+    public NetworkOptions Network
+    {
+        get;
+        init => field = field.OverrideWith(value);
+    } = new() { Delay = Delay.Uniform(0.1.Seconds(), 1.Seconds()) };
 
     /// <summary>
     /// The number of confirmations that wallets wait for; 6 by default. It is ignored if <see

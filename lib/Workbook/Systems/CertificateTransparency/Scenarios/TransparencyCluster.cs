@@ -39,7 +39,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         NetworkOptions? network = null)
         : base(new Simulation(
             seed ?? 1UL,
-            network ?? new NetworkOptions { Delay = Delay.Uniform(20.Milliseconds(), 200.Milliseconds()) }))
+            new NetworkOptions { Delay = Delay.Uniform(20.Milliseconds(), 200.Milliseconds()) }.OverrideWith(network)))
     {
         rules ??= TransparencyRules.All;
         _isHonest = attack is LogAttack.None or LogAttack.NotLogged or LogAttack.OtherPromise;

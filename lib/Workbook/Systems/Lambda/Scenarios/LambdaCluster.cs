@@ -62,7 +62,8 @@ public sealed class LambdaCluster : Cluster<LambdaCluster>
         LambdaOptions? options = null,
         NetworkOptions? network = null,
         TraceLimit? trace = null)
-        : base(new Simulation((seed ?? 1UL) with { Trace = trace ?? seed?.Trace }, network ?? DefaultNetwork))
+        : base(new Simulation(
+            (seed ?? 1UL) with { Trace = trace ?? seed?.Trace }, DefaultNetwork.OverrideWith(network)))
     {
         options ??= new LambdaOptions();
         CheckSizes(workers, cacheServers, options);

@@ -25,7 +25,8 @@ public sealed class RpcCluster : StoreCluster<RpcCluster>
         RpcRules? rules = null,
         NetworkOptions? network = null,
         Delay? handling = null)
-        : base(new Simulation(seed ?? 1UL, network ?? new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) }))
+        : base(new Simulation(
+            seed ?? 1UL, new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) }.OverrideWith(network)))
     {
         Run.View = RpcDiagrams.View;
         Run.Add(Server, () => new RpcServer(rules ?? RpcRules.All, handling ?? Delay.Constant(1.Milliseconds())));

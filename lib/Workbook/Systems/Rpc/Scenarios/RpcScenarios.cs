@@ -31,7 +31,14 @@ public static class RpcScenarios
     public static ScenarioRun Chaos(Schedule schedule, RpcRules? rules = null)
     {
         var delay = Delay.Uniform(0.Milliseconds(), 300.Milliseconds());
-        var network = new NetworkOptions { Loss = 0.05, Duplication = 0.05, Reordering = 0.1, ReorderDelay = delay };
+        var network = new NetworkOptions
+        {
+            Delay = Delay.Uniform(0.5.Milliseconds(), 1.5.Milliseconds()),
+            Loss = 0.05,
+            Duplication = 0.05,
+            Reordering = 0.1,
+            ReorderDelay = delay,
+        };
         var handling = Delay.Uniform(0.Milliseconds(), 10.Milliseconds());
         var store = new RpcCluster(clients: 2, schedule, rules, network, handling);
         var crashes = new FaultProfile

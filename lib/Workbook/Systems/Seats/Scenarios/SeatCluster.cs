@@ -45,7 +45,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
         Schedule? seed = null,
         SeatRules? rules = null,
         NetworkOptions? network = null)
-        : base(new Simulation(seed ?? 1UL, network ?? new() { Delay = LandDelay }))
+        : base(new Simulation(seed ?? 1UL, new NetworkOptions { Delay = LandDelay }.OverrideWith(network)))
     {
         VotesNeeded = votes ?? servers / 2 + 1;
         if (servers is < 1 or > MaxServers || VotesNeeded < 1 || VotesNeeded > servers)

@@ -47,12 +47,12 @@ public sealed class SparkCluster : Cluster<SparkCluster>
         ClusterOptions? options = null,
         SparkRules? rules = null,
         NetworkOptions? network = null)
-        : base(CreateSimulation(seed, network ?? options?.Network))
+        : base(CreateSimulation(seed, options?.Network.OverrideWith(network) ?? network))
     {
         Run.View = SparkDiagrams.View;
         Rules = rules;
         Options = options ?? new ClusterOptions();
-        if (network is not null) Options = Options with { Network = network };
+        if (network is not null) Options = Options with { Network = Run.Network.Options };
         Options.Validate(workers);
         Workers = [.. Enumerable.Range(1, workers).Select(number => $"w{number}")];
         Machines = new SparkMachines(Workers, Options);
