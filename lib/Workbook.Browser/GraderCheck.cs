@@ -22,7 +22,9 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
     private static readonly string[] OutputPrefixes =
         [$"{nameof(CellFunctions)}.", $"{nameof(DisplayedValue)}.", "Microsoft.AspNetCore.Html.IHtmlContent."];
 
-    /// <summary>The classes that were last found to be allowed, and the cells that hold them.</summary>
+    /// <summary>
+    /// The classes that were last found to be allowed, and the cells that hold them.
+    /// </summary>
     private List<string> _allowedCode = [];
 
     /// <summary>A setting in those cells that the grader may not use.</summary>

@@ -138,7 +138,9 @@ internal sealed class ReachableCode
         }
     }
 
-    /// <summary>The first statement of a cell that changes the graded code's static state; or null.</summary>
+    /// <summary>
+    /// The first statement of a cell that changes the graded code's static state; or null.
+    /// </summary>
     internal GlobalStatementSyntax? FindSetupStatement(SyntaxTree cell) =>
         cell.GetCompilationUnitRoot().Members.OfType<GlobalStatementSyntax>().FirstOrDefault(_keptMembers.Contains);
 

@@ -61,7 +61,9 @@ internal sealed class LoadDriver : IDisposable
     public bool HasRequestsLeft => _begunCount < _requests;
 
     /// <summary>Keeps each client busy for as long as it can take requests.</summary>
-    /// <param name="requests">The number for the whole load, with those that have been made.</param>
+    /// <param name="requests">
+    /// The number for the whole load, with those that have been made.
+    /// </param>
     public void Start(int requests, Func<NodeId, bool> canTakeRequest)
     {
         _requests = requests;

@@ -16,7 +16,9 @@ internal sealed record StudentClass<TMake>(string Name, Func<TMake, StandIn, TMa
 /// <param name="isGraded">
 /// Whether the run can earn a tick, which must hold for the grader, too.
 /// </param>
-/// <param name="setting">The student's code that sets the class up for this run only; or null.</param>
+/// <param name="setting">
+/// The student's code that sets the class up for this run only; or null.
+/// </param>
 internal sealed class StandIn(string className, bool isGraded, string? setting)
 {
     private bool _isUnknownToGrader;

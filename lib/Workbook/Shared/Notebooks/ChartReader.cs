@@ -74,7 +74,9 @@ internal sealed partial class ChartReader(JsonNode? chart)
         return new(ReadName(trace), shape, keyAxis, valueAxis, points);
     }
 
-    /// <summary>The cells of a heat map that lists them one by one; null for any other trace.</summary>
+    /// <summary>
+    /// The cells of a heat map that lists them one by one; null for any other trace.
+    /// </summary>
     public static ChartSeries? ReadCells(JsonObject trace)
     {
         if ($"{trace["type"]}" != "heatmap") return null;
