@@ -22,16 +22,11 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
     private static readonly string[] OutputPrefixes =
         [$"{nameof(CellFunctions)}.", $"{nameof(DisplayedValue)}.", "Microsoft.AspNetCore.Html.IHtmlContent."];
 
-    /// <summary>
-    /// The classes that were last found to be allowed, and the cells that hold them.
-    /// </summary>
+    /// <summary>The classes that were last found to be allowed, and their cells.</summary>
     private List<string> _allowedCode = [];
 
-    /// <summary>A setting in those cells that the grader may not use.</summary>
-    private SyntaxNode? _setting;
-
     /// <summary>The last answer, which holds for all tests of one part in one cell.</summary>
-    private (CSharpCompilation? Cell, string Classes, string? Setting) _lastCheck;
+    private (CSharpCompilation? Cell, string Classes, string? StaticSetting) _lastCheck;
 
     /// <summary>Says whether the tests of the cell that begins count toward the lab.</summary>
     internal void BeginCell(bool isGraded) => AppContext.SetData(
@@ -39,20 +34,18 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
 
     /// <returns>
     /// Whether the grader would test these classes, because a teacher's own lab may have others.
-    /// And the code of a setting that the grader may not use, or null.
+    /// And the running cell's code that changes their static state, or null.
     /// </returns>
     /// <exception cref="RefusedCodeException">The grader would refuse the code.</exception>
-    private (bool IsGraded, string? Setting) CheckClasses(IReadOnlyList<string> expectedClasses)
+    private (bool IsGraded, string? StaticSetting) CheckClasses(IReadOnlyList<string> expectedClasses)
     {
         if (expectedClasses.Except(skeletonClasses).Any()) return (false, null);
 
         var classes = string.Join(' ', expectedClasses);
-        if (_lastCheck.Cell == engine.LastCell && _lastCheck.Classes == classes) return (true, _lastCheck.Setting);
-
-        var chain = engine.CompileAsSubmission();
         try
         {
-            CheckCells(chain, expectedClasses);
+            if (_lastCheck.Cell != engine.LastCell || _lastCheck.Classes != classes)
+                _lastCheck = (engine.LastCell, classes, CheckCells(engine.CompileAsSubmission(), expectedClasses));
         }
         catch (RefusedCodeException refusal)
         {
@@ -65,19 +58,18 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
             throw;
         }
 
-        var setting = _setting ?? FindOwnCreation(chain, expectedClasses);
-        _lastCheck = (engine.LastCell, classes, setting?.ToString());
-        return (true, _lastCheck.Setting);
+        return (true, _lastCheck.StaticSetting);
     }
 
-    private void CheckCells(List<CSharpCompilation> chain, IReadOnlyList<string> expectedClasses)
+    /// <returns>The last cell's code that changes the classes' static state, or null.</returns>
+    private string? CheckCells(List<CSharpCompilation> chain, IReadOnlyList<string> expectedClasses)
     {
         // The check takes seconds, and the parts of a lab differ only in a last cell with one call.
         var trees = chain.SelectMany(cell => cell.SyntaxTrees).ToList();
         var isOneCall = trees[^1].GetCompilationUnitRoot() is { Usings: [], Members: [GlobalStatementSyntax call] }
             && !call.DescendantNodes().OfType<AssignmentExpressionSyntax>().Any();
         List<string> code = [.. expectedClasses, .. trees.SkipLast(isOneCall ? 1 : 0).Select(tree => $"{tree}")];
-        if (code.SequenceEqual(_allowedCode)) return;
+        if (code.SequenceEqual(_allowedCode)) return null;
 
         // Only the cells that the part uses have run. Of two declarations, the later one counts.
         var classes = trees.Select(tree => tree.GetRoot())
@@ -86,11 +78,7 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
             .Where(type => expectedClasses.Contains(type.Identifier.ValueText))
             .GroupBy(type => type.Identifier.ValueText, (_, copies) => copies.Last())
             .ToList();
-        if (classes.Count == 0)
-        {
-            (_allowedCode, _setting) = (code, null);
-            return;
-        }
+        if (classes.Count == 0) return null;
 
         // A class is graded in isolation, where files are allowed.
         var reachable = new ReachableCode(chain, classes);
@@ -98,29 +86,9 @@ internal sealed class GraderCheck(CellEngine engine, IReadOnlyList<string> skele
 
         // The grader runs no statement after a notebook's first test, and this cell may come later.
         var isCellOfTests = classes.TrueForAll(type => type.SyntaxTree != trees[^1]);
-        var setup = isCellOfTests ? reachable.FindSetupStatement(trees[^1]) : null;
-        (_allowedCode, _setting) = (code, (SyntaxNode?)reachable.FindSkippedAssignment() ?? setup);
-    }
+        if (isCellOfTests && reachable.FindStaticSetting(trees[^1]) is { } setting) return $"{setting}";
 
-    /// <summary>
-    /// The grader calls the constructor itself. So the only harmless way to make a graded class is
-    /// a lambda that passes on its own parameters: <c>servers => new MyRaft(servers)</c>.
-    /// </summary>
-    private static SyntaxNode? FindOwnCreation(List<CSharpCompilation> chain, IReadOnlyList<string> classes)
-    {
-        return chain.SelectMany(cell => cell.SyntaxTrees)
-            .SelectMany(tree => tree.GetRoot().DescendantNodes(node => node is not TypeDeclarationSyntax))
-            .OfType<ObjectCreationExpressionSyntax>()
-            .Where(creation => classes.Contains(creation.Type.GetLastToken().ValueText))
-            .FirstOrDefault(creation => !IsPlain(creation));
-
-        static bool IsPlain(ObjectCreationExpressionSyntax creation)
-        {
-            if (creation is not { Parent: LambdaExpressionSyntax lambda, ArgumentList: { } list }) return false;
-
-            var parameters = lambda.DescendantNodes(node => node != creation).OfType<ParameterSyntax>();
-            return creation.Initializer is null && list.Arguments.Select(argument => $"{argument.Expression}")
-                .SequenceEqual(parameters.Select(parameter => parameter.Identifier.Text));
-        }
+        _allowedCode = code;
+        return null;
     }
 }

@@ -138,11 +138,14 @@ internal sealed class ReachableCode
         }
     }
 
-    /// <summary>
-    /// The first statement of a cell that changes the graded code's static state; or null.
-    /// </summary>
-    internal GlobalStatementSyntax? FindSetupStatement(SyntaxTree cell) =>
-        cell.GetCompilationUnitRoot().Members.OfType<GlobalStatementSyntax>().FirstOrDefault(_keptMembers.Contains);
+    /// <summary>A cell's code that changes the graded code's static state; or null.</summary>
+    internal SyntaxNode? FindStaticSetting(SyntaxTree cell) => cell.GetRoot().DescendantNodes()
+        .FirstOrDefault(node => node switch
+        {
+            GlobalStatementSyntax statement => _keptMembers.Contains(statement),
+            AssignmentExpressionSyntax assignment => IsReachableState(assignment.Left),
+            _ => false,
+        });
 
     /// <summary>
     /// A cell may change static state before it runs the tests: <c>Times.Heartbeat = 100;</c>

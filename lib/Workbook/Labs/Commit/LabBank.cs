@@ -27,7 +27,7 @@ public sealed record LabBank
     [
         new("MyParticipant", (bank, standIn) => bank with
         {
-            Participant = records => standIn.Inspect(bank.Participant, bank.Participant(records)),
+            Participant = records => standIn.Inspect(bank.Participant, bank.Participant(records), records),
         }),
         new("MyCoordinator",
             (bank, standIn) => bank with { Coordinator = () => standIn.Inspect(bank.Coordinator, bank.Coordinator()) }),

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Workbook.Draw;
 
 namespace Workbook.Labs;
@@ -16,18 +17,18 @@ internal sealed record StudentClass<TMake>(string Name, Func<TMake, StandIn, TMa
 /// <param name="isGraded">
 /// Whether the run can earn a tick, which must hold for the grader, too.
 /// </param>
-/// <param name="setting">
-/// The student's code that sets the class up for this run only; or null.
-/// </param>
-internal sealed class StandIn(string className, bool isGraded, string? setting)
+/// <param name="staticSetting">A test cell's change of static state; or null.</param>
+internal sealed class StandIn(string className, bool isGraded, string? staticSetting)
 {
+    private bool _isInspected;
     private bool _isUnknownToGrader;
+
+    /// <summary>A field or a statement that the grader may not set or run.</summary>
+    private string? _setting = staticSetting;
 
     public string ClassName => className;
 
     public bool IsUsed { get; set; }
-
-    private string? Setting => setting;
 
     /// <summary>Says which classes were not tested; null if there are none.</summary>
     public static string? Describe(IEnumerable<LabTest> tests)
@@ -39,10 +40,10 @@ internal sealed class StandIn(string className, bool isGraded, string? setting)
                 + "so this run does not count toward the lab.";
         }
 
-        if (standIns.Find(standIn => standIn.Setting is not null)?.Setting is { } code)
+        if (standIns.Find(standIn => standIn._setting is not null)?._setting is { } setting)
         {
-            return $"The grader makes your classes itself, and may do without “{code}”. So this run does not count "
-                + "toward the lab: move any setting into the class.";
+            return $"The grader makes your classes itself, and may do without your setting “{setting}”. "
+                + "So this run does not count toward the lab: move that setting into the class.";
         }
 
         var names = standIns.Where(standIn => standIn.IsUsed).Select(standIn => standIn.ClassName).Distinct().ToList();
@@ -51,16 +52,21 @@ internal sealed class StandIn(string className, bool isGraded, string? setting)
             : $"The library stood in for {Words.List(names)}, so this run does not count toward the lab.";
     }
 
-    /// <summary>Looks at an object that a factory has made, and returns it.</summary>
-    public T Inspect<T>(Delegate factory, T made)
+    /// <summary>Looks at what a factory has made from its arguments, and returns it.</summary>
+    public T Inspect<T>(Delegate factory, T made, params object?[] arguments)
     {
         if (made?.GetType() is not { } type) return made;
 
         if (type.Assembly == typeof(StandIn).Assembly) IsUsed = true;
-        else if (isGraded && !CanGraderMake(type, factory)) _isUnknownToGrader = true;
+        else if (isGraded) CompareWithGrader(made, factory.GetType().GetMethod(nameof(Action.Invoke))!, arguments);
         return made;
     }
 
-    private bool CanGraderMake(Type type, Delegate factory) => type.Name == className
-        && StudentConstructor.Find(type, factory.GetType().GetMethod(nameof(Action.Invoke))!) is not null;
+    private void CompareWithGrader(object made, MethodInfo factory, object?[] arguments)
+    {
+        var constructor = made.GetType().Name == className ? StudentConstructor.Find(made.GetType(), factory) : null;
+        if (constructor is null) _isUnknownToGrader = true;
+        else if (!_isInspected) _setting ??= StudentConstructor.FindChangedField(made, constructor, arguments);
+        _isInspected = true;
+    }
 }

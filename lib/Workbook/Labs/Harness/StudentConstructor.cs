@@ -1,4 +1,5 @@
 using System.Reflection;
+using Workbook.Sim;
 
 namespace Workbook.Labs;
 
@@ -7,6 +8,8 @@ namespace Workbook.Labs;
 /// </summary>
 internal static class StudentConstructor
 {
+    private const BindingFlags InstanceMembers = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
     /// <summary>
     /// The constructor, which may take further parameters with defaults; or null.
     /// </summary>
@@ -17,10 +20,36 @@ internal static class StudentConstructor
         if (type.IsAbstract || type.ContainsGenericParameters || !type.IsSubclassOf(factory.ReturnType)) return null;
 
         var argumentTypes = factory.GetParameters().Select(parameter => parameter.ParameterType).ToList();
-        return type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+        return type.GetConstructors(InstanceMembers)
             .Where(constructor => !constructor.IsPrivate && CanCall(constructor, argumentTypes))
             .MinBy(constructor => constructor.GetParameters().Length);
     }
+
+    /// <summary>
+    /// The name of a field in which an object differs from the one that the grader would make; or
+    /// null. A field in which two of the grader's own objects differ, such as a list, is skipped.
+    /// </summary>
+    public static string? FindChangedField(object made, ConstructorInfo constructor, object?[] arguments)
+    {
+        var (first, second) = (Construct(), Construct());
+        var changed = ListStudentFields(made.GetType()).FirstOrDefault(field =>
+            Equals(field.GetValue(first), field.GetValue(second))
+            && !Equals(field.GetValue(first), field.GetValue(made)));
+
+        // The compiler names the field of a property or a parameter like <Beat>k__BackingField.
+        return changed?.Name.TrimStart('<').Split('>')[0];
+
+        object Construct()
+        {
+            var defaults = constructor.GetParameters().Skip(arguments.Length).Select(_ => Type.Missing);
+            return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. arguments, .. defaults], null);
+        }
+    }
+
+    private static IEnumerable<FieldInfo> ListStudentFields(Type type) =>
+        type.Assembly == typeof(StudentConstructor).Assembly || type == typeof(Process)
+            ? []
+            : type.GetFields(InstanceMembers | BindingFlags.DeclaredOnly).Concat(ListStudentFields(type.BaseType!));
 
     private static bool CanCall(ConstructorInfo constructor, List<Type> argumentTypes)
     {

@@ -23,7 +23,7 @@ public sealed record LabStore
     public static readonly LabStore Library = new();
 
     internal static readonly StudentClass<LabStore> ServerClass = new("MyServer",
-        (store, standIn) => store with { Server = limit => standIn.Inspect(store.Server, store.Server(limit)) });
+        (store, standIn) => store with { Server = limit => standIn.Inspect(store.Server, store.Server(limit), limit) });
 
     /// <summary>
     /// Creates the service for one server. It receives how many bytes of log Raft may hold before

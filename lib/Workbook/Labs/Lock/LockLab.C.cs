@@ -8,7 +8,7 @@ public static partial class LockLab
     /// <summary>The lock. Its factory gets the client's clerk and the lock's name.</summary>
     public static LabPart<Func<VersionClerk, string, LabLock>> C { get; } =
         new("Lock C", "LockLab.C", (clerk, name) => new LibraryLock(clerk, name),
-        [new("MyLock", (make, standIn) => (clerk, name) => standIn.Inspect(make, make(clerk, name)))],
+        [new("MyLock", (make, standIn) => (clerk, name) => standIn.Inspect(make, make(clerk, name), clerk, name))],
     [
         DefineLockTest(
             "TestReliableBasic", "a second client waits until the first has released the lock", TestReliableBasic),

@@ -28,7 +28,8 @@ public sealed record LabMapReduce
     [
         new("MyCoordinator", (job, standIn) => job with
         {
-            Coordinator = (files, reducers) => standIn.Inspect(job.Coordinator, job.Coordinator(files, reducers)),
+            Coordinator = (files, reducers) =>
+                standIn.Inspect(job.Coordinator, job.Coordinator(files, reducers), files, reducers),
         }),
         new("MyWorker", (job, standIn) => job with { Worker = () => standIn.Inspect(job.Worker, job.Worker()) }),
     ];

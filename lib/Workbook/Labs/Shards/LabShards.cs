@@ -26,7 +26,8 @@ public sealed record LabShards
 
     internal static readonly StudentClass<LabShards> ServerClass = new("MyServer", (shards, standIn) => shards with
     {
-        Server = (group, controller, limit) => standIn.Inspect(shards.Server, shards.Server(group, controller, limit)),
+        Server = (group, controller, limit) =>
+            standIn.Inspect(shards.Server, shards.Server(group, controller, limit), group, controller, limit),
     });
 
     /// <summary>Creates the service for one of the controller's servers.</summary>

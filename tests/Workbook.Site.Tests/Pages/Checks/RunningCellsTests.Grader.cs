@@ -55,12 +55,12 @@ public sealed partial class RunningCellsTests
         await using var open = await OpenWorkbenchAsync("", "lab-lock");
         var page = open.Page;
         var server = ChangeServer("class MyServer", "class MyServer(int size = 0)")
-            .Replace("readonly", "public int Own; public static int All; int Sum => All; readonly");
+            .Replace("readonly", "public int Own; public static int All; int Sum => All + size; readonly");
         await ChoosePartAsync(page, "Lock A", "LockLab.A");
         string[] calls =
         [
             "LockLab.A.Run(() => new MyServer { Own = 1 }, seeds: 1)",
-            "LockLab.A.Run(() => new MyServer(1), seeds: 1)",
+            "MyServer Make() => new(1); LockLab.A.Run(Make, seeds: 1)",
             "LockLab.A.Run(() => { var made = new MyServer(); made.Own = 1; return made; }, seeds: 1)",
             "MyServer.All = 1; LockLab.A.Run(() => new MyServer(), seeds: 1)",
         ];
@@ -73,8 +73,9 @@ public sealed partial class RunningCellsTests
             await Expect(page.Locator(".passed:not([hidden])")).ToHaveCountAsync(0);
         }
 
-        await TypeAllAsync(page.Locator(".workbench-results"), "LockLab.A.Run(() => new MyServer(), seeds: 1)");
-        await RunCodeAsync(page, server);
+        await TypeAllAsync(
+            page.Locator(".workbench-results"), "MyServer Make() { return new(0); } LockLab.A.Run(Make, seeds: 1)");
+        await RunCodeAsync(page, $"{server} var probe = new MyServer {{ Own = 2 }};");
         await Expect(page.Locator(".passed:not([hidden])")).ToHaveCountAsync(1);
     }
 
