@@ -175,21 +175,25 @@ public sealed class OpenLoadTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_closed_load_follows_the_leader_too(bool crashes)
+    [InlineData("crash")]
+    [InlineData("isolate")]
+    [InlineData("pause")]
+    public void A_closed_load_follows_the_leader_too(string fault)
     {
-        var raft = new RaftCluster().RunUntilLeader();
+        // With these rules, a leader without a majority never steps down.
+        var raft = new RaftCluster(rules: RaftRules.Paper).RunUntilLeader();
         var first = raft.Leader!.Self;
-        raft.At(1.Seconds(), () => _ = crashes ? raft.Crash(first) : raft.Isolate(first));
-        raft.At(3.Seconds(), () => raft.Heal());
+        raft.At(1.Seconds(), () => _ = fault switch
+        {
+            "crash" => raft.Crash(first),
+            "isolate" => raft.Isolate(first),
+            _ => raft.Pause(first),
+        });
 
         var report = raft.Measure(requests: 1000);
 
-        Assert.NotEqual(first, raft.Leader!.Self);
-        // Each change of leader may cost one command, and an old leader's return causes another.
-        Assert.InRange(report.Count, 998, 1000);
-        Assert.InRange(report.LongestSilence, 100.Milliseconds(), 3.Seconds());
+        Assert.Equal((999, 1), (report.Count, report.Failures));
+        Assert.InRange(report.LongestSilence, 100.Milliseconds(), 1.Seconds());
     }
 
     [Fact]

@@ -18,11 +18,13 @@ internal sealed class LoadDriver : IDisposable
     private readonly Dictionary<NodeId, LoadServer> _servers;
     private readonly Dictionary<NodeId, int> _receivedByServer = [];
     private readonly Dictionary<NodeId, RetryCounter> _retriesByClient = [];
-    private readonly List<ClientRequest> _loops = [];
+    private readonly Dictionary<NodeId, ClientRequest> _loopByClient = [];
     private readonly List<LoadRequest> _records = [];
     private readonly Instant _start;
     private readonly long _sentBefore;
     private readonly int _abortsBefore;
+    private Func<NodeId, bool> _canTakeRequest = _ => true;
+    private bool _hasStandbys;
     private int _requests;
     private int _begunCount;
     private bool _isDisposed;
@@ -55,24 +57,33 @@ internal sealed class LoadDriver : IDisposable
 
     public bool HasTakenTime { get; private set; }
 
-    /// <summary>Whether some client still works. One that crashes takes no further part.</summary>
-    public bool IsBusy => _loops.Exists(loop => loop.IsOpen);
+    /// <summary>
+    /// Whether some client still works, or a standby may yet take over. Without standbys, a client
+    /// that crashes takes no further part.
+    /// </summary>
+    public bool IsBusy => (_hasStandbys && HasRequestsLeft)
+        || _loopByClient.Any(loop => loop.Value.IsOpen && _canTakeRequest(loop.Key));
 
-    public bool HasRequestsLeft => _begunCount < _requests;
+    /// <summary>Whether a client that stood by, such as a follower, can take over.</summary>
+    public bool HasReadyStandby => _hasStandbys && HasRequestsLeft && ListIdleClients().Any();
+
+    private bool HasRequestsLeft => _begunCount < _requests;
 
     /// <summary>Keeps each client busy for as long as it can take requests.</summary>
-    /// <param name="requests">
-    /// The number for the whole load, with those that have been made.
-    /// </param>
     public void Start(int requests, Func<NodeId, bool> canTakeRequest)
     {
-        _requests = requests;
-        _loops.Clear();
-        foreach (var (index, operations) in _clients.Where(client => canTakeRequest(client.Key)).Index())
+        (_requests, _canTakeRequest) = (requests, canTakeRequest);
+        _hasStandbys = !_clients.All(client => canTakeRequest(client.Key));
+        StartIdleClients();
+    }
+
+    public void StartIdleClients()
+    {
+        foreach (var (index, operations) in ListIdleClients().ToList().Index())
         {
             var loop = new ClientOperation(
-                operations.Key, "the load", client => Repeat(client, [.. operations], index, canTakeRequest));
-            _loops.Add(_run.Ask(loop));
+                operations.Key, "the load", client => Repeat(client, [.. operations], firstTurn: index));
+            _loopByClient[operations.Key] = _run.Ask(loop);
         }
     }
 
@@ -145,11 +156,13 @@ internal sealed class LoadDriver : IDisposable
 
     private int CountAborts() => _clients.Sum(client => _run[client.Key].AbortCount);
 
-    private async Task<string> Repeat(
-        Process client, ClientOperation[] operations, int firstTurn, Func<NodeId, bool> canTakeRequest)
+    private IEnumerable<IGrouping<NodeId, ClientOperation>> ListIdleClients() => _clients
+        .Where(client => _canTakeRequest(client.Key) && _loopByClient.GetValueOrDefault(client.Key)?.IsOpen != true);
+
+    private async Task<string> Repeat(Process client, ClientOperation[] operations, int firstTurn)
     {
         var instantCount = 0;
-        for (var turn = firstTurn; HasRequestsLeft && canTakeRequest(client.Self); turn++)
+        for (var turn = firstTurn; HasRequestsLeft && _canTakeRequest(client.Self); turn++)
         {
             _begunCount++;
             var sentAt = _run.Now;
