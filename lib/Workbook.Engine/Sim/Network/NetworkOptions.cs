@@ -56,7 +56,8 @@ public sealed record NetworkOptions
 
     /// <summary>
     /// The given options, with this network's delay and bandwidths wherever they set none. So a
-    /// caller who asks only for losses doesn't also get a faster network.
+    /// caller who asks only for losses doesn't also get a faster network. To lift a limit on the
+    /// bandwidth, set it to <see cref="double.PositiveInfinity"/>.
     /// </summary>
     /// <param name="options">Null keeps this network as it is.</param>
     public NetworkOptions OverrideWith(NetworkOptions? options) => options is null

@@ -26,6 +26,10 @@ public readonly struct InterpolatedTitle(int literalLength, int formattedCount)
         _markup.Append(ChartText.Escape(text.ToStringAndClear()));
     }
 
+    /// <summary>Adds a part of a text.</summary>
+    public void AppendFormatted(ReadOnlySpan<char> text, int alignment = 0) =>
+        AppendFormatted(text.ToString(), alignment);
+
     /// <summary>The title as plotly.js's markup.</summary>
     public override string ToString() => $"{_markup}";
 }

@@ -33,7 +33,7 @@ public static class RpcScenarios
         var delay = Delay.Uniform(0.Milliseconds(), 300.Milliseconds());
         var network = new NetworkOptions
         {
-            Delay = Delay.Uniform(0.5.Milliseconds(), 1.5.Milliseconds()),
+            Delay = new NetworkOptions().Delay,
             Loss = 0.05,
             Duplication = 0.05,
             Reordering = 0.1,
