@@ -23,14 +23,18 @@ internal static class CourseMapPicture
         var width = PartWidth * map.Parts.Count;
         var height = HeaderHeight + RowHeight * map.RowCount + 6;
         AddLine(
-            $"""<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" role="img" aria-label="The lectures, and which builds on which">""");
+            $"""<svg class="map-picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" role="img" aria-label="The lectures, and which builds on which">""");
         AddLine($$"""
             <style>
-            text { font: 12px system-ui, "Segoe UI", "Noto Sans", sans-serif; fill: #1d232b; }
-            .part { font-weight: 600; fill: #586270; }
-            rect { fill: #ffffff; stroke: #b9c0c9; }
-            path { fill: none; stroke: #7d8894; stroke-width: 1.2; vector-effect: non-scaling-stroke; }
-            @media (prefers-color-scheme: dark) { text { fill: #dde2e9; } .part { fill: #9ba6b4; } rect { fill: #1a1e25; stroke: #475160; } }
+            .map-picture text { font: 12px system-ui, "Segoe UI", "Noto Sans", sans-serif; fill: #1d232b; }
+            .map-picture .part { font-weight: 600; fill: var(--muted, #586270); }
+            .map-picture rect { fill: #ffffff; stroke: #b9c0c9; }
+            .map-picture path { fill: none; stroke: #7d8894; stroke-width: 1.2; vector-effect: non-scaling-stroke; }
+            @media (prefers-color-scheme: dark) {
+              .map-picture text { fill: #dde2e9; }
+              .map-picture .part { fill: var(--muted, #9ba6b4); }
+              .map-picture rect { fill: #1a1e25; stroke: #475160; }
+            }
             </style>
             """);
 
