@@ -68,7 +68,8 @@ internal static class ForkTexts
         // This file is compiled twice, without your change and with it. So use only what both have.
         public static class {{ForkFolder.OwnScenarios}}
         {
-            // Measure shows this value for the original, and for your system.
+            // Measure shows this value for the original, and for your system. It may also be a sweep:
+            // Workbook.Sweeps.Sweep.Over("servers", [3, 5]).Measure((servers, seed) => …)
             public static object Cost() => {{UsualLoad.CodeFor(system)}};
 
             // Judge also plays each scenario that you add here. Scenarios/ has many to copy from:
@@ -89,7 +90,12 @@ internal static class ForkTexts
         new("diff", CellKind.Code, "Mutant.From(\".\").Diff()", []),
         new("safety", CellKind.Markdown, "## Is it still right?", []),
         new("verdict", CellKind.Code, "Mutant.From(\".\").Judge()", []),
-        new("speed", CellKind.Markdown, "## What does it cost?", []),
+        new("speed", CellKind.Markdown, $"""
+            ## What does it cost?
+
+            This runs `Cost()` from `{system}/{ForkFolder.OwnScenarios}.cs` with and without your change.
+            If you let that method return a sweep, you get both systems in one chart.
+            """, []),
         new("cost", CellKind.Code, "Mutant.From(\".\").Measure()", []),
     ]);
 }

@@ -217,6 +217,35 @@ public sealed class ForkTests : IDisposable
         Assert.Equal([true, false], [cost.Original.Value, cost.Edited.Value]);
     }
 
+    [Fact]
+    public void A_sweep_shows_both_systems_in_one_chart_however_many_messages_its_runs_send_together()
+    {
+        Edit("Seats/MyScenarios.cs", "/* mine */", """
+            public static object Cost() => Workbook.Sweeps.Sweep.Over("weight", [1, 2]).Measure((weight, seed) =>
+            {
+                var run = new Workbook.Sim.Simulation(seed);
+                run.Add("a", () => new Echo());
+                run.RunUntil(() => run.Network.Delivered > 4000, System.TimeSpan.FromHours(1));
+                return typeof(Customer).GetField("Mine") is null ? weight : 10 * weight;
+            });
+
+            private sealed record Ping : Workbook.Sim.Message;
+
+            private sealed class Echo : Workbook.Sim.Process
+            {
+                protected override void Start() => Send(Self, new Ping());
+
+                protected override void Receive(Workbook.Sim.Message message, Workbook.Sim.Sender from) => Start();
+            }
+            """);
+        Edit("Seats/Customer.cs", "public async Task<NodeId> Buy()",
+            "public int Mine; public async Task<NodeId> Buy()");
+
+        var chart = Read().Measure().ToMimeBundle().Plain;
+
+        Assert.Contains("without the edit: from 1 to 2; with the edit: from 10 to 20", chart);
+    }
+
     [Theory]
     [InlineData("shop.Crash(\"S9\")", "MyScenarios.cs, line 2")]
     [InlineData("shop.Run.Judge(\"mine\", \"it always breaks\")", "it always breaks")]

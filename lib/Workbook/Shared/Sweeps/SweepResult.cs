@@ -5,6 +5,13 @@ using GenericChart = Plotly.NET.GenericChart;
 
 namespace Workbook.Sweeps;
 
+/// <summary>A sweep's result, whatever the types of its parameters.</summary>
+internal interface ISweepResult
+{
+    /// <summary>Two sweeps as one; null unless they have the same points and axes.</summary>
+    IDisplay? CompareWith(ISweepResult other, string ownName, string otherName);
+}
+
 /// <summary>
 /// The numbers of a <see cref="Sweep"/>. It shows itself as a chart: the lines are the medians of
 /// the seeds, and the bands hold the middle 80 % of them.
@@ -12,7 +19,7 @@ namespace Workbook.Sweeps;
 /// <typeparam name="TX">The first parameter.</typeparam>
 /// <typeparam name="TSeries">The second parameter, if there is one.</typeparam>
 [TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain])]
-public sealed class SweepResult<TX, TSeries> : IDisplay
+public sealed class SweepResult<TX, TSeries> : IDisplay, ISweepResult
 {
     private readonly Parameter<TX> _x;
     private readonly Parameter<TSeries>? _series;
@@ -83,6 +90,23 @@ public sealed class SweepResult<TX, TSeries> : IDisplay
 
     /// <summary>The table as text.</summary>
     public override string ToString() => $"{ToTable()}\n{DescribeFailures()}".TrimEnd();
+
+    IDisplay? ISweepResult.CompareWith(ISweepResult other, string ownName, string otherName)
+    {
+        if (other is not SweepResult<TX, TSeries> sweep || sweep._seeds != _seeds) return null;
+        if (!Rows.Select(KeyOf).SequenceEqual(sweep.Rows.Select(KeyOf))) return null;
+
+        List<SweepRow<TX, string>> rows = [.. NameRows(this, ownName), .. NameRows(sweep, otherName)];
+        var names = new Parameter<string>("system", rows.Select(row => row.Series).Distinct());
+        return new SweepResult<TX, string>(_x, names, _seeds, rows);
+
+        static (TX, TSeries, AxisTitle) KeyOf(SweepRow<TX, TSeries> row) => (row.X, row.Series, row.Title);
+
+        IEnumerable<SweepRow<TX, string>> NameRows(SweepResult<TX, TSeries> result, string name) =>
+            from row in result.Rows
+            let series = _series is null ? name : $"{_series.Describe(row.Series)}, {name}"
+            select new SweepRow<TX, string>(row.X, series, row.Name, row.Title, row.Runs);
+    }
 
     private IEnumerable<(string Header, Func<SweepRow<TX, TSeries>, object?> Value)> ListColumns()
     {

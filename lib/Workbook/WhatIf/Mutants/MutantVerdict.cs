@@ -66,7 +66,8 @@ public sealed record EditError(string File, int Line, string Message)
 public sealed class MutantVerdict : IDisplay
 {
     private const int MaxNamedPlaces = 3;
-    private const string UnprobedNote = "The edit is not inside one method, so it may never have run. ";
+    private const string UnprobedNote =
+        "The edit is not inside one method, so we can't tell whether a run has reached it. ";
 
     internal MutantVerdict(Judgment kind) => Kind = kind;
 

@@ -36,11 +36,15 @@ internal sealed class Probe(int? mutantNumber)
     [ThreadStatic]
     private static Probe? s_current;
 
-    private readonly long _bytesBefore = GC.GetAllocatedBytesForCurrentThread();
+    private long _bytesBefore = GC.GetAllocatedBytesForCurrentThread();
     private long _bytesAtMessage;
     private long _fuelUsed;
     private int _messages;
     private Instant _lastSeenTime;
+    private Simulation? _lastSeenRun;
+
+    /// <summary>Whether each simulation gets its own limits, as the runs of a sweep need.</summary>
+    public bool AllowsManyRuns { get; init; }
 
     public bool HasReachedEdit { get; private set; }
 
@@ -156,13 +160,17 @@ internal sealed class Probe(int? mutantNumber)
 
     private void RefillFuel(int messages)
     {
+        var run = (SynchronizationContext.Current as SimulatedHost)?.Simulation;
+        if (AllowsManyRuns && run != _lastSeenRun && StopReason is null)
+            (_lastSeenRun, _messages, _bytesBefore) = (run, 0, GC.GetAllocatedBytesForCurrentThread());
+
         _fuelUsed = 0;
         _bytesAtMessage = AllocatedBytes;
         _messages += messages;
         IsFlooded = _messages > MaxMessages || _bytesAtMessage > MaxBytes;
         if (!IsFlooded) return;
         StopReason ??= "The machines flood the network with messages.";
-        FloodedRun ??= (SynchronizationContext.Current as SimulatedHost)?.Simulation;
+        FloodedRun ??= run;
     }
 
     private bool TryAdvanceLastSeenTime()

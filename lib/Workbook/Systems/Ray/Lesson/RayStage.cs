@@ -27,7 +27,8 @@ public sealed class RayStage() : SystemStage<RayCluster, RayRules>(RayRules.Tabl
     protected internal override string Title => "Who keeps track of the futures?";
 
     protected internal override string FreePlayPrompt =>
-        "Run A, and watch the tables fill. Click a worker to crash it, or a message to hold it.";
+        "Task A calls B, and passes its result x to C. Run A, and watch the tables fill. "
+        + "Click a worker to crash it, or a message to hold it.";
 
     protected internal override string Introduction =>
         "The driver calls tasks, and each worker runs one at a time. A table lists where each task or its result is.";
