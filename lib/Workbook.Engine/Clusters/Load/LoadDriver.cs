@@ -23,7 +23,6 @@ internal sealed class LoadDriver : IDisposable
     private readonly Instant _start;
     private readonly long _sentBefore;
     private readonly int _abortsBefore;
-    private Func<NodeId, bool> _canTakeRequest = _ => true;
     private bool _hasStandbys;
     private int _requests;
     private int _begunCount;
@@ -33,10 +32,15 @@ internal sealed class LoadDriver : IDisposable
     /// <param name="perMessage">The time that a server needs for each message that it receives.</param>
     /// <param name="areClientsServers">Whether they do the system's work, too. They have no retries then.</param>
     public LoadDriver(
-        Simulation run, ILookup<NodeId, ClientOperation> clients, TimeSpan perMessage, bool areClientsServers)
+        Simulation run,
+        ILookup<NodeId, ClientOperation> clients,
+        Func<NodeId, bool> canTakeRequest,
+        TimeSpan perMessage,
+        bool areClientsServers)
     {
         _run = run;
         _clients = clients;
+        CanTakeRequest = canTakeRequest;
         _perMessage = perMessage;
         areClientsServers |= run.Nodes.All(node => clients.Contains(node.Id));
         _servers = run.Nodes.Where(node => areClientsServers || !clients.Contains(node.Id))
@@ -52,6 +56,9 @@ internal sealed class LoadDriver : IDisposable
     /// <summary>Each client's operations.</summary>
     public ILookup<NodeId, ClientOperation> Clients => _clients;
 
+    /// <summary>Whether a client that is up and has room should get a request now.</summary>
+    public Func<NodeId, bool> CanTakeRequest { get; }
+
     /// <summary>The requests that have ended, with or without success.</summary>
     public int EndedCount { get; private set; }
 
@@ -62,7 +69,7 @@ internal sealed class LoadDriver : IDisposable
     /// that crashes takes no further part.
     /// </summary>
     public bool IsBusy => (_hasStandbys && HasRequestsLeft)
-        || _loopByClient.Any(loop => loop.Value.IsOpen && _canTakeRequest(loop.Key));
+        || _loopByClient.Any(loop => loop.Value.IsOpen && CanTakeRequest(loop.Key));
 
     /// <summary>Whether a client that stood by, such as a follower, can take over.</summary>
     public bool HasReadyStandby => _hasStandbys && HasRequestsLeft && ListIdleClients().Any();
@@ -70,10 +77,10 @@ internal sealed class LoadDriver : IDisposable
     private bool HasRequestsLeft => _begunCount < _requests;
 
     /// <summary>Keeps each client busy for as long as it can take requests.</summary>
-    public void Start(int requests, Func<NodeId, bool> canTakeRequest)
+    public void Start(int requests)
     {
-        (_requests, _canTakeRequest) = (requests, canTakeRequest);
-        _hasStandbys = !_clients.All(client => canTakeRequest(client.Key));
+        _requests = requests;
+        _hasStandbys = !_clients.All(client => CanTakeRequest(client.Key));
         StartIdleClients();
     }
 
@@ -157,12 +164,12 @@ internal sealed class LoadDriver : IDisposable
     private int CountAborts() => _clients.Sum(client => _run[client.Key].AbortCount);
 
     private IEnumerable<IGrouping<NodeId, ClientOperation>> ListIdleClients() => _clients
-        .Where(client => _canTakeRequest(client.Key) && _loopByClient.GetValueOrDefault(client.Key)?.IsOpen != true);
+        .Where(client => CanTakeRequest(client.Key) && _loopByClient.GetValueOrDefault(client.Key)?.IsOpen != true);
 
     private async Task<string> Repeat(Process client, ClientOperation[] operations, int firstTurn)
     {
         var instantCount = 0;
-        for (var turn = firstTurn; HasRequestsLeft && _canTakeRequest(client.Self); turn++)
+        for (var turn = firstTurn; HasRequestsLeft && CanTakeRequest(client.Self); turn++)
         {
             _begunCount++;
             var sentAt = _run.Now;

@@ -18,7 +18,6 @@ internal sealed class OpenLoad : IDisposable
     private readonly Simulation _run;
     private readonly LoadDriver _driver;
     private readonly int _requestsPerClient;
-    private readonly Func<NodeId, bool> _canTakeRequest;
     private readonly OrderedDictionary<NodeId, Client> _clients = [];
 
     /// <summary>The clients that have room for a request. Some of them may be down.</summary>
@@ -31,15 +30,11 @@ internal sealed class OpenLoad : IDisposable
     /// <param name="requestsPerClient">
     /// The number of requests that one client may have open.
     /// </param>
-    /// <param name="canTakeRequest">
-    /// Whether a client that is up and has room should get one now.
-    /// </param>
-    public OpenLoad(Simulation run, LoadDriver driver, int requestsPerClient, Func<NodeId, bool> canTakeRequest)
+    public OpenLoad(Simulation run, LoadDriver driver, int requestsPerClient)
     {
         _run = run;
         _driver = driver;
         _requestsPerClient = requestsPerClient;
-        _canTakeRequest = canTakeRequest;
         foreach (var (index, operations) in driver.Clients.Index())
             _clients[operations.Key] = new Client(run[operations.Key], [.. operations], firstTurn: index);
         _freeClients.AddRange(_clients.Values);
@@ -99,7 +94,7 @@ internal sealed class OpenLoad : IDisposable
         if (_dueTimes.Count == 0) return null;
         foreach (var client in _freeClients)
         {
-            if (client.Node is { IsUp: true, IsPaused: false } && _canTakeRequest(client.Node.Id)) return client;
+            if (client.Node is { IsUp: true, IsPaused: false } && _driver.CanTakeRequest(client.Node.Id)) return client;
         }
 
         return null;
