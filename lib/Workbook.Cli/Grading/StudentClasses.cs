@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using System.Reflection;
 using Workbook.Labs;
 
 namespace Workbook.Cli.Grading;
@@ -22,14 +21,11 @@ internal sealed class StudentClasses(IReadOnlyDictionary<string, Type> typesByNa
             ?? throw new SubmissionException(
                 $"{name} must derive from {signature.ReturnType.Name} and keep the constructor from the skeleton.");
 
-        // The factory is: (arguments) => new StudentClass(arguments, defaults).
-        var arguments = signature.GetParameters().Select(given => Expression.Parameter(given.ParameterType)).ToList();
-        var defaults = constructor.GetParameters().Skip(arguments.Count).Select(DefaultValueOf);
-        var body = Expression.New(constructor, arguments.Concat(defaults));
-        return Expression.Lambda<TFactory>(body, arguments).Compile();
+        // The factory is: (a, b) => (Base)call([a, b]).
+        Func<object?[], object> call = arguments => StudentConstructor.Call(constructor, arguments);
+        var parameters = signature.GetParameters().Select(given => Expression.Parameter(given.ParameterType)).ToList();
+        var boxed = parameters.Select(parameter => Expression.Convert(parameter, typeof(object)));
+        var made = Expression.Invoke(Expression.Constant(call), Expression.NewArrayInit(typeof(object), boxed));
+        return Expression.Lambda<TFactory>(Expression.Convert(made, signature.ReturnType), parameters).Compile();
     }
-
-    private static Expression DefaultValueOf(ParameterInfo parameter) => parameter.DefaultValue is { } value
-        ? Expression.Convert(Expression.Constant(value), parameter.ParameterType)
-        : Expression.Default(parameter.ParameterType);
 }

@@ -25,25 +25,26 @@ internal static class StudentConstructor
             .MinBy(constructor => constructor.GetParameters().Length);
     }
 
+    /// <summary>Makes an object, with the defaults of the constructor's further parameters.</summary>
+    public static object Call(ConstructorInfo constructor, object?[] arguments)
+    {
+        var defaults = constructor.GetParameters().Skip(arguments.Length).Select(_ => Type.Missing);
+        return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. arguments, .. defaults], null);
+    }
+
     /// <summary>
     /// The name of a field in which an object differs from the one that the grader would make; or
     /// null. A field in which two of the grader's own objects differ, such as a list, is skipped.
     /// </summary>
     public static string? FindChangedField(object made, ConstructorInfo constructor, object?[] arguments)
     {
-        var (first, second) = (Construct(), Construct());
+        var (first, second) = (Call(constructor, arguments), Call(constructor, arguments));
         var changed = ListStudentFields(made.GetType()).FirstOrDefault(field =>
             Equals(field.GetValue(first), field.GetValue(second))
             && !Equals(field.GetValue(first), field.GetValue(made)));
 
         // The compiler names the field of a property or a parameter like <Beat>k__BackingField.
         return changed?.Name.TrimStart('<').Split('>')[0];
-
-        object Construct()
-        {
-            var defaults = constructor.GetParameters().Skip(arguments.Length).Select(_ => Type.Missing);
-            return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. arguments, .. defaults], null);
-        }
     }
 
     private static IEnumerable<FieldInfo> ListStudentFields(Type type) =>
