@@ -21,6 +21,18 @@ public sealed class SweepTests
     private static JsonNode Figure(Workbook.Draw.IDisplay result) => JsonNode.Parse(result.ToMimeBundle().Plotly!)!;
 
     [Fact]
+    public void Two_sweeps_are_compared_in_one_unit_of_time()
+    {
+        ISweepResult fast = Sweep.Over("x", [1, 2]).Measure((x, _) => (30 * x).Milliseconds());
+        var slow = Sweep.Over("x", [1, 2]).Measure((x, _) => (3 * x).Seconds());
+
+        var both = Assert.IsType<SweepResult<int, string>>(fast.CompareWith(slow, "fast", "slow"));
+
+        Assert.Equal([30, 60, 3000, 6000], both.Rows.Select(row => row.Median));
+        Assert.All(both.Rows, row => Assert.Equal("ms", row.Unit));
+    }
+
+    [Fact]
     public void A_row_has_the_quantiles_of_its_seeds()
     {
         var sweep = Sweep.Over("x", [1, 10]).And("offset", [0, 100])

@@ -28,9 +28,10 @@ internal sealed record TimeUnit(string Name, string OtherName, double Seconds)
     public static TimeUnit Choose(AxisTitle title, IEnumerable<double> seconds)
     {
         var longest = seconds.Select(Math.Abs).DefaultIfEmpty().Max();
-        return Array.Find(All, unit => unit.IsNamedIn(title))
-            ?? All.LastOrDefault(unit => longest >= 2 * unit.Seconds, All[0]);
+        return FindIn(title) ?? All.LastOrDefault(unit => longest >= 2 * unit.Seconds, All[0]);
     }
+
+    public static TimeUnit? FindIn(AxisTitle title) => Array.Find(All, unit => unit.IsNamedIn(title));
 
     /// <summary>Brackets that name no unit of ours are a part of the name.</summary>
     public AxisTitle AddTo(AxisTitle title) => IsNamedIn(title) ? title : new($"{title}", Name);

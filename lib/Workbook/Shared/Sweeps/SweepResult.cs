@@ -94,16 +94,20 @@ public sealed class SweepResult<TX, TSeries> : IDisplay, ISweepResult
     IDisplay? ISweepResult.CompareWith(ISweepResult other, string ownName, string otherName)
     {
         if (other is not SweepResult<TX, TSeries> sweep || sweep._seeds != _seeds) return null;
-        if (!Rows.Select(KeyOf).SequenceEqual(sweep.Rows.Select(KeyOf))) return null;
+        if (sweep.Rows.Count != Rows.Count) return null;
 
-        List<SweepRow<TX, string>> rows = [.. NameRows(this, ownName), .. NameRows(sweep, otherName)];
+        // Each sweep has chosen the unit of time that suits its own numbers.
+        var otherRows = sweep.Rows.Zip(Rows, (row, own) => row.ConvertToUnitOf(own.Title)).ToList();
+        if (!Rows.Select(KeyOf).SequenceEqual(otherRows.Select(KeyOf))) return null;
+
+        List<SweepRow<TX, string>> rows = [.. NameRows(Rows, ownName), .. NameRows(otherRows, otherName)];
         var names = new Parameter<string>("system", rows.Select(row => row.Series).Distinct());
         return new SweepResult<TX, string>(_x, names, _seeds, rows);
 
         static (TX, TSeries, AxisTitle) KeyOf(SweepRow<TX, TSeries> row) => (row.X, row.Series, row.Title);
 
-        IEnumerable<SweepRow<TX, string>> NameRows(SweepResult<TX, TSeries> result, string name) =>
-            from row in result.Rows
+        IEnumerable<SweepRow<TX, string>> NameRows(IEnumerable<SweepRow<TX, TSeries>> unnamed, string name) =>
+            from row in unnamed
             let series = _series is null ? name : $"{_series.Describe(row.Series)}, {name}"
             select new SweepRow<TX, string>(row.X, series, row.Name, row.Title, row.Runs);
     }

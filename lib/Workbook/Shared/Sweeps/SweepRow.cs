@@ -77,6 +77,14 @@ public sealed class SweepRow<TX, TSeries> : IDisplay
         var failures = Failed > 0 ? $", {Failed} of {Words.Count(Runs.Count, "run")} failed" : "";
         return $"{string.Join(", ", keys.OfType<object>().Select(Parameter<object>.FormatLabel))}: {numbers}{failures}";
     }
+
+    /// <summary>This row in another axis's unit, if both have a unit of time.</summary>
+    internal SweepRow<TX, TSeries> ConvertToUnitOf(AxisTitle axis)
+    {
+        if (TimeUnit.FindIn(Title) is not { } from || TimeUnit.FindIn(axis) is not { } to) return this;
+        var runs = Runs.Select(run => run.Value is { } time ? run.WithValue(to.Convert(time * from.Seconds)) : run);
+        return new(X, Series, Name, Title with { Unit = axis.Unit }, [.. runs]);
+    }
 }
 
 /// <summary>One run of a sweep, which can be repeated.</summary>
@@ -122,4 +130,6 @@ public sealed class SweepRun : IDisplay
 
     /// <summary><c>seed 7: 84.2</c></summary>
     public override string ToString() => $"seed {Seed}: {(Value is { } value ? Words.Number(value) : Failure)}";
+
+    internal SweepRun WithValue(double value) => new(Seed, value, Failure, _replay);
 }
