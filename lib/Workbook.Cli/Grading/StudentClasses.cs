@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Reflection;
 using Workbook.Labs;
 
 namespace Workbook.Cli.Grading;
@@ -21,11 +22,19 @@ internal sealed class StudentClasses(IReadOnlyDictionary<string, Type> typesByNa
             ?? throw new SubmissionException(
                 $"{name} must derive from {signature.ReturnType.Name} and keep the constructor from the skeleton.");
 
-        // The factory is: (a, b) => (Base)call([a, b]).
-        Func<object?[], object> call = arguments => StudentConstructor.Call(constructor, arguments);
-        var parameters = signature.GetParameters().Select(given => Expression.Parameter(given.ParameterType)).ToList();
-        var boxed = parameters.Select(parameter => Expression.Convert(parameter, typeof(object)));
-        var made = Expression.Invoke(Expression.Constant(call), Expression.NewArrayInit(typeof(object), boxed));
-        return Expression.Lambda<TFactory>(Expression.Convert(made, signature.ReturnType), parameters).Compile();
+        // The factory is: (arguments) => new StudentClass(arguments, defaults).
+        var arguments = signature.GetParameters().Select(given => Expression.Parameter(given.ParameterType)).ToList();
+        var defaults = constructor.GetParameters().Skip(arguments.Count).Select(DefaultValueOf);
+        var body = Expression.New(constructor, arguments.Concat(defaults));
+        return Expression.Lambda<TFactory>(body, arguments).Compile();
+    }
+
+    private static Expression DefaultValueOf(ParameterInfo parameter)
+    {
+        var type = parameter.ParameterType;
+        if (type.IsByRef) type = type.GetElementType()!;
+        return parameter.DefaultValue is { } value
+            ? Expression.Convert(Expression.Constant(value), type)
+            : Expression.Default(type);
     }
 }

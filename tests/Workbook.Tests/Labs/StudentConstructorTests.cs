@@ -5,10 +5,21 @@ namespace Workbook.Tests.Labs;
 public sealed class StudentConstructorTests
 {
     private sealed record Settings(
-        int Given, TimeSpan Beat = default, DayOfWeek? Day = DayOfWeek.Monday, long? Size = 5, decimal Share = 0.5m,
-        string? Name = null, double Factor = 2);
+        int Given, TimeSpan Beat = default, DayOfWeek? Day = DayOfWeek.Monday, long? Size = 5, decimal Share = 0.5m);
+
+    private sealed class WithSpan(ReadOnlySpan<char> text = default, in DayOfWeek day = DayOfWeek.Friday)
+    {
+        public string Text { get; } = $"{text}{day}";
+    }
+
+    private static string? FindChangedField(object made, params object[] arguments) =>
+        StudentConstructor.FindChangedField(made, made.GetType().GetConstructors().Single(), arguments);
 
     [Fact]
-    public void Further_parameters_of_any_type_get_their_defaults() =>
-        Assert.Equal(new Settings(7), StudentConstructor.Call(typeof(Settings).GetConstructors().Single(), [7]));
+    public void Only_an_argument_that_differs_from_its_default_is_a_change()
+    {
+        Assert.Null(FindChangedField(new Settings(7), 7));
+        Assert.Null(FindChangedField(new WithSpan()));
+        Assert.Equal("Day", FindChangedField(new Settings(7, Day: DayOfWeek.Friday), 7));
+    }
 }

@@ -25,26 +25,30 @@ internal static class StudentConstructor
             .MinBy(constructor => constructor.GetParameters().Length);
     }
 
-    /// <summary>Makes an object, with the defaults of the constructor's further parameters.</summary>
-    public static object Call(ConstructorInfo constructor, object?[] arguments)
-    {
-        var defaults = constructor.GetParameters().Skip(arguments.Length).Select(_ => Type.Missing);
-        return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. arguments, .. defaults], null);
-    }
-
     /// <summary>
     /// The name of a field in which an object differs from the one that the grader would make; or
     /// null. A field in which two of the grader's own objects differ, such as a list, is skipped.
     /// </summary>
     public static string? FindChangedField(object made, ConstructorInfo constructor, object?[] arguments)
     {
-        var (first, second) = (Call(constructor, arguments), Call(constructor, arguments));
+        // Unlike the grader's compiled call, reflection can't pass a span or every default of `in`.
+        var further = constructor.GetParameters()[arguments.Length..];
+        if (further.Any(parameter => parameter.ParameterType is { IsByRef: true } or { IsByRefLike: true }))
+            return null;
+
+        var (first, second) = (Construct(), Construct());
         var changed = ListStudentFields(made.GetType()).FirstOrDefault(field =>
             Equals(field.GetValue(first), field.GetValue(second))
             && !Equals(field.GetValue(first), field.GetValue(made)));
 
         // The compiler names the field of a property or a parameter like <Beat>k__BackingField.
         return changed?.Name.TrimStart('<').Split('>')[0];
+
+        object Construct()
+        {
+            var defaults = further.Select(_ => Type.Missing);
+            return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. arguments, .. defaults], null);
+        }
     }
 
     private static IEnumerable<FieldInfo> ListStudentFields(Type type) =>
