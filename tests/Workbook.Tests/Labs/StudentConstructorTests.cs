@@ -1,16 +1,21 @@
 using Workbook.Labs;
+using Workbook.Sim;
 
 namespace Workbook.Tests.Labs;
 
 public sealed class StudentConstructorTests
 {
-    private sealed record Settings(
-        int Given, TimeSpan Beat = default, DayOfWeek? Day = DayOfWeek.Monday, long? Size = 5, decimal Share = 0.5m);
-
-    private sealed class WithSpan(ReadOnlySpan<char> text = default, in DayOfWeek day = DayOfWeek.Friday)
+    private class Server(
+        int given, TimeSpan beat = default, DayOfWeek? day = DayOfWeek.Monday, long? size = 5, decimal share = 0.5m)
+        : Process
     {
-        public string Text { get; } = $"{text}{day}";
+        public string Settings { get; } = $"{given} {beat} {day} {size} {share}";
+
+        protected override void Receive(Message message, Sender from) { }
     }
+
+    private sealed class ServerWithSpan(ReadOnlySpan<char> text = default, in DayOfWeek day = DayOfWeek.Friday)
+        : Server(text.Length, day: day);
 
     private static string? FindChangedField(object made, params object[] arguments) =>
         StudentConstructor.FindChangedField(made, made.GetType().GetConstructors().Single(), arguments);
@@ -18,8 +23,8 @@ public sealed class StudentConstructorTests
     [Fact]
     public void Only_an_argument_that_differs_from_its_default_is_a_change()
     {
-        Assert.Null(FindChangedField(new Settings(7), 7));
-        Assert.Null(FindChangedField(new WithSpan()));
-        Assert.Equal("Day", FindChangedField(new Settings(7, Day: DayOfWeek.Friday), 7));
+        Assert.Null(FindChangedField(new Server(7), 7));
+        Assert.Null(FindChangedField(new ServerWithSpan()));
+        Assert.Equal("Settings", FindChangedField(new Server(7, day: DayOfWeek.Friday), 7));
     }
 }
