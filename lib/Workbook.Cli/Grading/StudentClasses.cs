@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using System.Reflection;
 using Workbook.Labs;
 
 namespace Workbook.Cli.Grading;
@@ -24,17 +23,6 @@ internal sealed class StudentClasses(IReadOnlyDictionary<string, Type> typesByNa
 
         // The factory is: (arguments) => new StudentClass(arguments, defaults).
         var arguments = signature.GetParameters().Select(given => Expression.Parameter(given.ParameterType)).ToList();
-        var defaults = constructor.GetParameters().Skip(arguments.Count).Select(DefaultValueOf);
-        var body = Expression.New(constructor, arguments.Concat(defaults));
-        return Expression.Lambda<TFactory>(body, arguments).Compile();
-    }
-
-    private static Expression DefaultValueOf(ParameterInfo parameter)
-    {
-        var type = parameter.ParameterType;
-        if (type.IsByRef) type = type.GetElementType()!;
-        return parameter.DefaultValue is { } value
-            ? Expression.Convert(Expression.Constant(value), type)
-            : Expression.Default(type);
+        return Expression.Lambda<TFactory>(StudentConstructor.Call(constructor, arguments), arguments).Compile();
     }
 }

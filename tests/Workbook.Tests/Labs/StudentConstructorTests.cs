@@ -24,7 +24,14 @@ public sealed class StudentConstructorTests
     public void Only_an_argument_that_differs_from_its_default_is_a_change()
     {
         Assert.Null(FindChangedField(new Server(7), 7));
-        Assert.Null(FindChangedField(new ServerWithSpan()));
         Assert.Equal("Settings", FindChangedField(new Server(7, day: DayOfWeek.Friday), 7));
+    }
+
+    [Fact]
+    public void A_span_or_an_in_parameter_is_compared_like_any_other()
+    {
+        Assert.Null(FindChangedField(new ServerWithSpan()));
+        Assert.Equal("Settings", FindChangedField(new ServerWithSpan(day: DayOfWeek.Sunday)));
+        Assert.Equal("Settings", FindChangedField(new ServerWithSpan("other")));
     }
 }

@@ -1,3 +1,4 @@
+using System.Linq.Expressions;
 using System.Reflection;
 using Workbook.Sim;
 
@@ -26,29 +27,41 @@ internal static class StudentConstructor
     }
 
     /// <summary>
+    /// A call with the defaults of all further parameters. Reflection could not pass a span.
+    /// </summary>
+    public static NewExpression Call(ConstructorInfo constructor, IReadOnlyList<Expression> arguments)
+    {
+        var defaults = constructor.GetParameters().Skip(arguments.Count).Select(DefaultValueOf);
+        return Expression.New(constructor, arguments.Concat(defaults));
+    }
+
+    /// <summary>
     /// The name of a field in which an object differs from the one that the grader would make; or
     /// null. A field in which two of the grader's own objects differ, such as a list, is skipped.
     /// </summary>
     public static string? FindChangedField(object made, ConstructorInfo constructor, object?[] arguments)
     {
-        // Unlike the grader's compiled call, reflection can't pass a span or every default of `in`.
-        var further = constructor.GetParameters()[arguments.Length..];
-        if (further.Any(parameter => parameter.ParameterType is { IsByRef: true } or { IsByRefLike: true }))
-            return null;
+        var constants = arguments.Zip(
+            constructor.GetParameters(),
+            (argument, parameter) => Expression.Constant(argument, parameter.ParameterType));
+        var construct = Expression.Lambda<Func<object>>(Call(constructor, [.. constants])).Compile();
 
-        var (first, second) = (Construct(), Construct());
+        var (first, second) = (construct(), construct());
         var changed = ListStudentFields(made.GetType()).FirstOrDefault(field =>
             Equals(field.GetValue(first), field.GetValue(second))
             && !Equals(field.GetValue(first), field.GetValue(made)));
 
         // The compiler names the field of a property or a parameter like <Beat>k__BackingField.
         return changed?.Name.TrimStart('<').Split('>')[0];
+    }
 
-        object Construct()
-        {
-            var defaults = further.Select(_ => Type.Missing);
-            return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. arguments, .. defaults], null);
-        }
+    private static Expression DefaultValueOf(ParameterInfo parameter)
+    {
+        var type = parameter.ParameterType;
+        if (type.IsByRef) type = type.GetElementType()!;
+        return parameter.DefaultValue is { } value
+            ? Expression.Convert(Expression.Constant(value), type)
+            : Expression.Default(type);
     }
 
     private static IEnumerable<FieldInfo> ListStudentFields(Type type) =>
