@@ -21,15 +21,17 @@ public sealed class SweepTests
     private static JsonNode Figure(Workbook.Draw.IDisplay result) => JsonNode.Parse(result.ToMimeBundle().Plotly!)!;
 
     [Fact]
-    public void Two_sweeps_are_compared_in_one_unit_of_time()
+    public void Two_sweeps_are_compared_in_the_smaller_of_their_units_of_time()
     {
         ISweepResult fast = Sweep.Over("x", [1, 2]).Measure((x, _) => (30 * x).Milliseconds());
-        var slow = Sweep.Over("x", [1, 2]).Measure((x, _) => (3 * x).Seconds());
+        ISweepResult slow = Sweep.Over("x", [1, 2]).Measure((x, _) => (3 * x).Seconds());
 
         var both = Assert.IsType<SweepResult<int, string>>(fast.CompareWith(slow, "fast", "slow"));
+        var reversed = Assert.IsType<SweepResult<int, string>>(slow.CompareWith(fast, "slow", "fast"));
 
         Assert.Equal([30, 60, 3000, 6000], both.Rows.Select(row => row.Median));
-        Assert.All(both.Rows, row => Assert.Equal("ms", row.Unit));
+        Assert.Equal([3000, 6000, 30, 60], reversed.Rows.Select(row => row.Median));
+        Assert.All(both.Rows.Concat(reversed.Rows), row => Assert.Equal("ms", row.Unit));
     }
 
     [Fact]

@@ -97,10 +97,11 @@ public sealed class SweepResult<TX, TSeries> : IDisplay, ISweepResult
         if (sweep.Rows.Count != Rows.Count) return null;
 
         // Each sweep has chosen the unit of time that suits its own numbers.
-        var otherRows = sweep.Rows.Zip(Rows, (row, own) => row.ConvertToUnitOf(own.Title)).ToList();
-        if (!Rows.Select(KeyOf).SequenceEqual(otherRows.Select(KeyOf))) return null;
+        var ownRows = Rows.Zip(sweep.Rows, (row, partner) => row.ConvertToSmallerUnit(partner.Title)).ToList();
+        var otherRows = sweep.Rows.Zip(Rows, (row, partner) => row.ConvertToSmallerUnit(partner.Title)).ToList();
+        if (!ownRows.Select(KeyOf).SequenceEqual(otherRows.Select(KeyOf))) return null;
 
-        List<SweepRow<TX, string>> rows = [.. NameRows(Rows, ownName), .. NameRows(otherRows, otherName)];
+        List<SweepRow<TX, string>> rows = [.. NameRows(ownRows, ownName), .. NameRows(otherRows, otherName)];
         var names = new Parameter<string>("system", rows.Select(row => row.Series).Distinct());
         return new SweepResult<TX, string>(_x, names, _seeds, rows);
 
