@@ -17,6 +17,21 @@ public sealed class StudentConstructorTests
     private sealed class ServerWithSpan(ReadOnlySpan<char> text = default, in DayOfWeek day = DayOfWeek.Friday)
         : Server(text.Length, day: day);
 
+    private sealed class ServerWithCollections() : Server(0)
+    {
+        public List<int> Sizes { get; } = [1];
+
+        public HashSet<string> Names { get; } = [];
+
+        public Dictionary<string, int> Limits { get; } = new() { ["a"] = 1 };
+
+        public int[] Slots { get; } = new int[2];
+
+        public List<object> Locks { get; } = [new()];
+
+        public IEnumerable<int> Ids { get; } = Enumerable.InfiniteSequence(0, 1);
+    }
+
     private static string? FindChangedField(object made, params object[] arguments) =>
         StudentConstructor.FindChangedField(made, made.GetType().GetConstructors().Single(), arguments);
 
@@ -25,6 +40,16 @@ public sealed class StudentConstructorTests
     {
         Assert.Null(FindChangedField(new Server(7), 7));
         Assert.Equal("Settings", FindChangedField(new Server(7, day: DayOfWeek.Friday), 7));
+    }
+
+    [Fact]
+    public void A_collection_is_compared_by_its_items()
+    {
+        Assert.Null(FindChangedField(new ServerWithCollections()));
+        Assert.Equal("Sizes", FindChangedField(new ServerWithCollections { Sizes = { 2 } }));
+        Assert.Equal("Names", FindChangedField(new ServerWithCollections { Names = { "b" } }));
+        Assert.Equal("Limits", FindChangedField(new ServerWithCollections { Limits = { ["a"] = 2 } }));
+        Assert.Equal("Slots", FindChangedField(new ServerWithCollections { Slots = { [1] = 2 } }));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Linq.Expressions;
 using System.Reflection;
 using Workbook.Sim;
@@ -37,7 +38,7 @@ internal static class StudentConstructor
 
     /// <summary>
     /// The name of a field in which an object differs from the one that the grader would make; or
-    /// null. A field in which two of the grader's own objects differ, such as a list, is skipped.
+    /// null. A field in which two of the grader's own objects differ, such as a lock, is skipped.
     /// </summary>
     public static string? FindChangedField(object made, ConstructorInfo constructor, object?[] arguments)
     {
@@ -48,12 +49,22 @@ internal static class StudentConstructor
 
         var (first, second) = (construct(), construct());
         var changed = ListStudentFields(made.GetType()).FirstOrDefault(field =>
-            Equals(field.GetValue(first), field.GetValue(second))
-            && !Equals(field.GetValue(first), field.GetValue(made)));
+            AreAlike(field.GetValue(first), field.GetValue(second))
+            && !AreAlike(field.GetValue(first), field.GetValue(made)));
 
         // The compiler names the field of a property or a parameter like <Beat>k__BackingField.
         return changed?.Name.TrimStart('<').Split('>')[0];
     }
+
+    private static bool AreAlike(object? one, object? other) =>
+        Equals(one, other)
+        || (ListItems(one) is { } items && ListItems(other) is { } otherItems && items.SequenceEqual(otherItems));
+
+    /// <summary>The items of a standard collection. Any other sequence may be endless.</summary>
+    private static IEnumerable<object?>? ListItems(object? value) =>
+        value is Array || value?.GetType().Namespace == typeof(List<>).Namespace
+            ? (value as IEnumerable)?.Cast<object?>()
+            : null;
 
     private static Expression DefaultValueOf(ParameterInfo parameter)
     {
