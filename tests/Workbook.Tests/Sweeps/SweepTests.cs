@@ -35,6 +35,19 @@ public sealed class SweepTests
     }
 
     [Fact]
+    public void A_sweep_without_any_time_takes_the_unit_of_its_partner()
+    {
+        ISweepResult slow = Sweep.Over("x", [0, 2]).Measure((x, _) => (3 * x).Seconds());
+        ISweepResult instant = Sweep.Over("x", [0, 2]).Measure((_, _) => TimeSpan.Zero);
+
+        var both = Assert.IsType<SweepResult<int, string>>(slow.CompareWith(instant, "slow", "instant"));
+        var reversed = Assert.IsType<SweepResult<int, string>>(instant.CompareWith(slow, "instant", "slow"));
+
+        Assert.Equal([0, 6, 0, 0], both.Rows.Select(row => row.Median));
+        Assert.All(both.Rows.Concat(reversed.Rows), row => Assert.Equal("s", row.Unit));
+    }
+
+    [Fact]
     public void A_row_has_the_quantiles_of_its_seeds()
     {
         var sweep = Sweep.Over("x", [1, 10]).And("offset", [0, 100])

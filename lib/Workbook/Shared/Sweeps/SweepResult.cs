@@ -96,9 +96,14 @@ public sealed class SweepResult<TX, TSeries> : IDisplay, ISweepResult
         if (other is not SweepResult<TX, TSeries> sweep || sweep._seeds != _seeds) return null;
         if (sweep.Rows.Count != Rows.Count) return null;
 
-        // Each sweep has chosen the unit of time that suits its own numbers.
-        var ownRows = Rows.Zip(sweep.Rows, (row, partner) => row.ConvertToSmallerUnit(partner.Title)).ToList();
-        var otherRows = sweep.Rows.Zip(Rows, (row, partner) => row.ConvertToSmallerUnit(partner.Title)).ToList();
+        // Each sweep has chosen its own unit of time. The smaller wins, unless it has only zeros.
+        var axes = Rows.Concat(sweep.Rows)
+            .OrderBy(row => row.Values.All(value => value == 0))
+            .ThenBy(row => TimeUnit.FindIn(row.Title)?.Seconds ?? double.PositiveInfinity)
+            .DistinctBy(row => row.Title.Name)
+            .ToDictionary(row => row.Title.Name, row => row.Title);
+        var ownRows = Rows.Select(row => row.ConvertToUnitOf(axes[row.Title.Name])).ToList();
+        var otherRows = sweep.Rows.Select(row => row.ConvertToUnitOf(axes[row.Title.Name])).ToList();
         if (!ownRows.Select(KeyOf).SequenceEqual(otherRows.Select(KeyOf))) return null;
 
         List<SweepRow<TX, string>> rows = [.. NameRows(ownRows, ownName), .. NameRows(otherRows, otherName)];

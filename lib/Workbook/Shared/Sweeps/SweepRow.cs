@@ -78,12 +78,10 @@ public sealed class SweepRow<TX, TSeries> : IDisplay
         return $"{string.Join(", ", keys.OfType<object>().Select(Parameter<object>.FormatLabel))}: {numbers}{failures}";
     }
 
-    /// <summary>This row in another axis's unit, if that is a smaller unit of time.</summary>
-    internal SweepRow<TX, TSeries> ConvertToSmallerUnit(AxisTitle axis)
+    /// <summary>This row in another axis's unit, if both have a unit of time.</summary>
+    internal SweepRow<TX, TSeries> ConvertToUnitOf(AxisTitle axis)
     {
         if (TimeUnit.FindIn(Title) is not { } from || TimeUnit.FindIn(axis) is not { } to) return this;
-        if (to.Seconds >= from.Seconds) return this;
-
         var runs = Runs.Select(run => run.Value is { } time ? run.WithValue(to.Convert(time * from.Seconds)) : run);
         return new(X, Series, Name, Title with { Unit = axis.Unit }, [.. runs]);
     }
